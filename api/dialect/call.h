@@ -130,17 +130,16 @@ void call_annotate(struct call *call, const char *key, struct slice value);
  * only recorded as metadata. */
 void call_free_bet(struct call *call, struct play_step *step, bool debited);
 /* Names the set of free spins to which the play's bets and wins belong. An empty reference is left
- * out. So is any reference below feature level 4, for which this function uses one of the choices
- * of call_prefer. */
+ * out. */
 void call_spins(struct call *call, struct slice reference);
 void call_step(struct call *call, struct play_step step);
 
 /* Reports a gateway's event. The caller adds the event's other fields to call->command. */
 void call_payment(struct call *call, enum payment_event event, struct slice id,
                   struct slice original);
-/* Adds a hint about a partial capture to the event. The command then needs feature level 3. */
+/* Adds a hint about a partial capture to the event. */
 void call_capture_hint(struct call *call, struct capture_hint hint);
-/* Adds bits of enum payment_flag to the event, which also needs feature level 3. An event may have
+/* Adds bits of enum payment_flag to the event. An event may have
  * flags or a hint, but not both. */
 void call_payment_flags(struct call *call, unsigned flags);
 

@@ -40,7 +40,6 @@ static inline bool every_request(const struct value *body)
 struct dialect_option {
     const char *name;
     bool initially;
-    unsigned level; /* the feature level that is needed to turn the option on */
 };
 
 /* What a dialect's `import` needs to know about a row besides the row's command. */
@@ -53,7 +52,6 @@ struct dialect_row {
 struct dialect {
     const char *name;
     enum role role;       /* provider or gateway */
-    unsigned level;       /* the feature level that the dialect needs, if above 2 */
     const char *url_path; /* appended to /p/NAME or /g/NAME in the URL to hand over */
     enum key_algorithm algorithm;
     bool has_merchant_id;

@@ -22,7 +22,7 @@ struct follower {
     const struct topology *pushed; /* on the home shard: the map that all other shards have */
 };
 
-/* Makes one round of these changes. Call it regularly on the leader, from feature level 3 on. It
+/* Makes one round of these changes. Call it regularly on the leader. It
  * does nothing in an unsharded cluster, or on a shard that was restored and not repaired. It
  * extends the call's deadline. */
 int follow_members(struct follower *follower, struct shard_call *call);

@@ -12,7 +12,7 @@
  * are kept, so an older URL that is still an endpoint looks like an operator's choice.
  *
  * An entry is the node's last report, and no sign of life: a node that is down keeps the URLs and
- * keys that it last had, whatever its files say now. The roster needs feature level 3. */
+ * keys that it last had, whatever its files say now. */
 #include "api/monitor/roster.h"
 
 #include <stdio.h>

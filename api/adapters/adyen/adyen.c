@@ -318,7 +318,7 @@ static struct listed_id listed_id(const struct record *r)
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_LIVEMODE] = {"livemode", true, FEATURE_LEVEL_3},
+    [OPTION_LIVEMODE] = {"livemode", true},
     {0},
 };
 
@@ -332,7 +332,6 @@ static const struct dialect_route routes[] = {
 const struct dialect adyen_dialect = {
     .name = "adyen",
     .role = ROLE_GATEWAY,
-    .level = FEATURE_LEVEL_3,
     .url_path = "/webhook",
     .algorithm = KEY_HMAC_SHA256_HEX,
     .has_merchant_id = true,

@@ -251,8 +251,8 @@ static struct listed_id statement_id(const struct record *r)
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_TEST_SID_ROUTE] = {"test_sid_route", false, FEATURE_LEVEL_2},
-    [OPTION_GAME_WISE_SETTLEMENT] = {"game_wise_settlement", false, FEATURE_LEVEL_3},
+    [OPTION_TEST_SID_ROUTE] = {"test_sid_route", false},
+    [OPTION_GAME_WISE_SETTLEMENT] = {"game_wise_settlement", false},
     {0},
 };
 

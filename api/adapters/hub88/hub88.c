@@ -221,7 +221,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_DEBIT_FREE_BETS] = {"debit_free_bets", false, FEATURE_LEVEL_2},
+    [OPTION_DEBIT_FREE_BETS] = {"debit_free_bets", false},
     {0},
 };
 

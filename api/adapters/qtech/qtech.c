@@ -256,7 +256,7 @@ static int reject(struct call *call, const struct problem *problem, struct write
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_RETRY_ANY_AMOUNT] = {"retry_any_amount", false, FEATURE_LEVEL_2},
+    [OPTION_RETRY_ANY_AMOUNT] = {"retry_any_amount", false},
     {0},
 };
 

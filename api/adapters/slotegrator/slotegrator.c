@@ -251,9 +251,9 @@ static struct listed_id statement_id(const struct record *r)
 }
 
 static const struct dialect_option options[] = {
-    [OPTION_DEBIT_FREE_BETS] = {"debit_free_bets", false, FEATURE_LEVEL_2},
-    [OPTION_EXACT_REFUNDS] = {"exact_refunds", false, FEATURE_LEVEL_2},
-    [OPTION_HTTP_ERRORS] = {"http_errors", false, FEATURE_LEVEL_2},
+    [OPTION_DEBIT_FREE_BETS] = {"debit_free_bets", false},
+    [OPTION_EXACT_REFUNDS] = {"exact_refunds", false},
+    [OPTION_HTTP_ERRORS] = {"http_errors", false},
     {0},
 };
 

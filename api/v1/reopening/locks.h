@@ -11,7 +11,7 @@
  * ever had a bonus is therefore locked, whatever the cause. A player who is already locked for
  * another reason is locked again, so that the timeline has both reasons.
  *
- * Needs feature level 4. One worker thread; functions that return int return 0, or -1 with the
+ * One worker thread; functions that return int return 0, or -1 with the
  * problem set. */
 #ifndef FLORIN_REOPENING_LOCKS_H
 #define FLORIN_REOPENING_LOCKS_H

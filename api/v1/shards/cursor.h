@@ -21,7 +21,7 @@ enum stage {
     STAGE_ADMISSION,
     STAGE_CONFLICTS, /* can read every ledger, so the shards do not wait for it */
     STAGE_DONE,
-    /* From level 4 on, these stages come between STAGE_CATALOGUE and STAGE_PLAYERS. The catalogues
+    /* These stages come between STAGE_CATALOGUE and STAGE_PLAYERS. The catalogues
      * are then merged only in STAGE_CHECKED, once the check has passed. */
     STAGE_CHECK_PLAYERS,
     STAGE_CHECK_IDS,

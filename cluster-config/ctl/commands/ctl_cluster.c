@@ -85,7 +85,7 @@ static int show_members(const struct ctl_view *v)
     return rc;
 }
 
-/* Uses the row with the highest level, preferring the leader's. Rows of 0.1.0 have none. */
+/* Uses the row with the highest level, preferring the leader's. */
 static void show_level(const struct ctl_view *v)
 {
     json_t *source = v->best, *item;

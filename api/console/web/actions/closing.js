@@ -64,31 +64,10 @@ const eraseAccount = (player) => perform({
 });
 
 /** @param {Player} player */
-const closeAndErase = (player) => perform({
-  title: 'Close and erase',
-  effect: `Closes the account, and erases the password, ${ERASED} Erasing compliance’s notes needs the scope “compliance”. ` +
-    'To keep the records, block the player instead, until Florin has been upgraded.',
-  success: 'Account closed, and its details erased.',
-  errors: { ...ERRORS, invalid_state: 'A colleague has closed this account, and kept its records. Reload the page.' },
-  danger: true,
-  player,
-  fields: [warningNotice(KEEP_RECORDS), reasonField()],
-  prepare: async ({ reason }) => ({
-    ...update(player, { status: 'closed', reason }, ['Erases', [...detailNames(player), 'password', 'notes'].join(', ')]),
-    warnings: [KEEP_RECORDS, ...await waitingWarnings(player), ...await forfeitWarnings(player.id, () => true)],
-  }),
-});
-
-/**
- * Below feature level 9 closing always erases. The revision tells the level of the player's own shard.
- * @param {Player} player
- */
 export function closingButton(player) {
   if (player.status === 'closed') {
     const scope = session()?.scopes?.includes('players') ? 'compliance' : 'players'; // it needs both
     return player.records_kept && staffButton(scope, 'Erase', () => eraseAccount(player), 'danger apart');
   }
-  return player.revision === undefined
-    ? staffButton('players', 'Close and erase', () => closeAndErase(player), 'danger apart')
-    : staffButton('players', 'Close account', () => closeAccount(player), 'danger apart');
+  return staffButton('players', 'Close account', () => closeAccount(player), 'danger apart');
 }

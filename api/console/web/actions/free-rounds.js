@@ -5,7 +5,6 @@ import { get, path } from '../lib/api.js';
 import { roundsFacts } from '../lib/bonus.js';
 import { currencyCodes, freeRoundProviders } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
-import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { inform, perform } from '../ui/dialog.js';
@@ -93,8 +92,7 @@ const grant = async (player, usedCurrencies, picker) => perform({
     stakeFields(...picker.fields, currencyField(await currencyCodes(), usedCurrencies)),
     div('fields',
       field('Wagering', count('wagering', 200), 'Times the wins. Empty pays cash.'),
-      (await readCluster()).feature_level >= 5 &&
-        field('Bonus funds', input('funds', { inputmode: 'decimal', placeholder: 'None' }), 'Wagered with the wins.')),
+      field('Bonus funds', input('funds', { inputmode: 'decimal', placeholder: 'None' }), 'Wagered with the wins.')),
     limitFields(),
     await furtherTerms(),
     reasonField(),

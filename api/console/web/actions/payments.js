@@ -4,7 +4,6 @@ import { atScaleOf, editableAmount, formatMoney, negate, parseAmount, sum, toUni
 import { get, path } from '../lib/api.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
-import { readCluster } from '../lib/health.js';
 import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { CHECK_FIRST } from '../lib/repeats.js';
@@ -125,7 +124,7 @@ export const confirmWithdrawal = async (hold) => perform({
   ],
   async prepare({ amount: typed, reason }) {
     const paid = amountUpTo(typed, requestedOf(hold), hold.currency, 'on hold');
-    const body = { ...owner(hold), reason, ...((await readCluster()).feature_level >= 7 && { check_debt: true }) };
+    const body = { ...owner(hold), reason, check_debt: true };
     // Without an amount, the gateway's own confirmation of the whole is the same request.
     const part = toUnits(paid) < toUnits(requestedOf(hold)) && { amount: paid };
     return {
@@ -313,8 +312,7 @@ export const assignPayment = (payment) => perform({
 });
 
 /**
- * Below feature level 9 a node of 0.9.0 may answer, and it answers a second refund like the first.
- * So the payment is read again before the request and, at those levels, after it.
+ * The payment is read again before the request, in case a colleague has resolved it.
  * @param {Unallocated} shown
  */
 export const refundPayment = (shown) => perform({
@@ -328,7 +326,6 @@ export const refundPayment = (shown) => perform({
     return {
       call: { method: 'POST', path: path`/unallocated/${payment.id}/refund`, body: { gateway: payment.gateway, reason } },
       ...await describe({ type: 'unallocated_refund', ...paymentFields(payment), reason }, {}),
-      mayHideRepeat: (await readCluster(payment.shard)).feature_level < 9,
     };
   },
 });

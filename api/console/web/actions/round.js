@@ -23,11 +23,10 @@ export const canFinalize = ({ provisional, settle_amount: paid = provisional, se
   !isZero(provisional) && provisional === paid && !final;
 
 /**
- * The field with which the ledger rejects a request if the round changes. It needs feature level 3.
+ * The field with which the ledger rejects a request if the round changes.
  * @param {Round} round
  */
-export const unlessChanged = async (round) =>
-  (await readCluster()).feature_level >= 3 ? { if_seq: round.last_seq } : {};
+export const unlessChanged = (round) => ({ if_seq: round.last_seq });
 
 /**
  * @param {Round} seen
@@ -39,7 +38,7 @@ async function change(seen, verb, fields) {
   const { round, player, provider } = seen;
   const now = await readRound(seen, 1000); // a list has read fewer of its transactions
   if (now.last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
-  const body = { player, provider, ...fields, ...(await unlessChanged(seen)) };
+  const body = { player, provider, ...fields, ...unlessChanged(seen) };
   const operation = { type: verb === 'settle' ? verb : `round_${verb}`, round, ...body };
   return previewed(operation, {
     call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body: { id: newId(verb), ...body } },
@@ -99,9 +98,8 @@ async function winsNameBets({ provider }) {
 export const settleRound = async (round) => perform({
   title: 'Pay missing win',
   effect: 'Pays a win that the provider has not sent. If it arrives before any further bet in this ' +
-    'round, the player gets only what exceeds this payment. ' + ((await readCluster()).feature_level >= 5
-    ? 'A free spin is paid to the bonus that its bet names, or else in cash.'
-    : 'A free spin is paid in cash, even if it has a bonus.'),
+    'round, the player gets only what exceeds this payment. ' +
+    'A free spin is paid to the bonus that its bet names, or else in cash.',
   success: 'Win paid.',
   movesMoney: true,
   fields: [
@@ -118,9 +116,7 @@ export const settleRound = async (round) => perform({
 export const finalizeSettle = async (name) => perform({
   title: 'Mark win final',
   effect: 'For a missing win that the provider will never send. The player keeps the money. ' +
-    ((await readCluster()).feature_level >= 6
-      ? 'If the win does arrive, it is held until staff say whether it is the same money.'
-      : 'If the win does arrive, it is paid again in full, and listed in Exceptions.'),
+    'If the win does arrive, it is held until staff say whether it is the same money.',
   success: 'The win is final.',
   errors: { invalid_state: 'This win has been voided, or the provider has sent it.' },
   movesMoney: true,
@@ -128,7 +124,7 @@ export const finalizeSettle = async (name) => perform({
   async prepare({ reason }) {
     const seen = await readRound(name);
     const { round, player, provider } = seen;
-    const body = { player, provider, reason, ...(await unlessChanged(seen)) };
+    const body = { player, provider, reason, ...unlessChanged(seen) };
     return {
       call: { method: 'POST', path: path`/rounds/${round}/settle/final`, body },
       ...await describe({ type: 'settle_final', round, ...body }, { round: seen }),

@@ -1,20 +1,13 @@
 // The short lists that several pages offer as choices.
 /** @import {DialectInfo, Game, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
-import { ApiError, get, path } from './api.js';
+import { get, path } from './api.js';
 import { readCluster } from './health.js';
 
 /**
  * @param {string} name
- * @returns {Promise<Params[]>} Empty if the feature level has no such list.
+ * @returns {Promise<Params[]>}
  */
-async function list(name) {
-  try {
-    return (await get(`/${name}`, { limit: 1000 }))[name.replace('-', '_')];
-  } catch (error) {
-    if (error instanceof ApiError && error.problem.code === 'upgrade_required') return [];
-    throw error;
-  }
-}
+const list = async (name) => (await get(`/${name}`, { limit: 1000 }))[name.replace('-', '_')];
 
 export const currencyCodes = async () => (await list('currencies')).map(({ code }) => code);
 

@@ -50,7 +50,7 @@ function archiveWarning({ archive }) {
  * @param {Cluster} cluster
  */
 export function warningsOf(cluster) {
-  const { node, leader, phase, members, disk, store, clock_step_pending, feature_level } = cluster;
+  const { node, leader, phase, members, disk, store, clock_step_pending } = cluster;
   const warnings = [
     leader === null && 'No leader is elected.',
     phase === 'closed' && 'The cluster is closed after a restore.',
@@ -61,8 +61,6 @@ export function warningsOf(cluster) {
     store.nearly_full && `The store of node ${node} is nearly full. Raise its size limit and restart it.`,
     archiveWarning(cluster),
     clock_step_pending && 'The clock jumped. If it is right, run florinctl cluster confirm-clock.',
-    feature_level === 1 && 'Most of the console needs florinctl cluster upgrade.',
-    [2, 3].includes(feature_level) && 'The corrected money rules need florinctl cluster upgrade.',
   ];
   return warnings.filter((warning) => warning !== false);
 }

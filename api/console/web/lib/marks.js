@@ -3,7 +3,7 @@
 // A mark names the newest row of each of the player's lists, so no clock is compared. A page takes
 // its mark before the reads that it shows. Whatever the page lacks is therefore newer than the mark.
 /** @import {Approval, Entry, FreeRounds, Player, PlayerEvent} from './types.js' */
-import { ApiError, path, request } from './api.js';
+import { path, request } from './api.js';
 import { pageSignal } from './router.js';
 import { can } from './session.js';
 
@@ -58,15 +58,11 @@ export const readPlayer = (id) => request({ path: path`/players/${id}`, signal: 
  */
 export async function* rowsOf(id, name) {
   const { path: target, player, cursor } = SOURCES[name](id);
-  try {
-    for (let next, limit = FIRST_PAGE_ROWS; next !== null; limit = PAGE_ROWS) {
-      const page = await request({ path: target, query: { player, limit, [cursor]: next }, signal: AbortSignal.timeout(TIMEOUT_MS) });
-      yield* page[name];
-      if (next !== undefined && page.next === next) throw new Error('The list does not advance.');
-      next = page.next ?? null;
-    }
-  } catch (error) {
-    if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
+  for (let next, limit = FIRST_PAGE_ROWS; next !== null; limit = PAGE_ROWS) {
+    const page = await request({ path: target, query: { player, limit, [cursor]: next }, signal: AbortSignal.timeout(TIMEOUT_MS) });
+    yield* page[name];
+    if (next !== undefined && page.next === next) throw new Error('The list does not advance.');
+    next = page.next ?? null;
   }
 }
 

@@ -2,7 +2,7 @@
 /** @import {Change} from './outbox.js' */
 /** @import {Effect, Entry, Forecast, Warning} from './types.js' */
 import { formatMoney, sum, toUnits } from './amount.js';
-import { ApiError, getSome, request } from './api.js';
+import { getSome, request } from './api.js';
 import { previewResult } from './result.js';
 import { linksTo } from './since.js';
 import { distinct } from './warnings.js';
@@ -18,15 +18,6 @@ export const isVoid = (type) => VOIDS.includes(type);
 
 /** @param {string} type Of an operation. */
 export const hasPreview = (type) => PREVIEWED.includes(type);
-
-/**
- * @param {unknown} error Any other than that of an old node or shard is the request's own refusal.
- * @returns {Forecast}
- */
-function unlessTooOld(error) {
-  if (error instanceof ApiError && ['unknown_field', 'upgrade_required'].includes(error.problem.code ?? '')) return {};
-  throw error;
-}
 
 /**
  * Pending withdrawals only explain a write-off, so a list that cannot be read does not stop the void.
@@ -62,7 +53,7 @@ export async function previewed({ type, player }, change, answer) {
   if (!hasPreview(type)) return change;
   const plus = (/** @type {object} */ fields) => ({ ...change.call, body: { ...Object(change.call.body), ...fields } });
   /** @type {Forecast} */
-  const { effects, needs_approval } = answer ?? await request(plus({ dry_run: true })).catch(unlessTooOld);
+  const { effects, needs_approval } = answer ?? await request(plus({ dry_run: true }));
   if (!effects) return { ...change, warnings: distinct([NO_PREVIEW, ...change.warnings ?? []]) };
   const losses = effects.filter((each) => toUnits(each.written_off) > 0n);
   const most = losses.reduce((max, { written_off: lost }) => (toUnits(lost) > toUnits(max) ? lost : max), '0');

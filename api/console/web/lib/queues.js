@@ -3,7 +3,7 @@
 // The sidebar, the overview and the tabs share one set of counts. It is read at most every 30 seconds,
 // and each count stops at 25, so its cost depends neither on the ledger nor on how staff move about.
 /** @import {Query} from './types.js' */
-import { ApiError, request } from './api.js';
+import { request } from './api.js';
 import { readCluster } from './health.js';
 import { pageSignal } from './router.js';
 import { addDays, today, zone } from './time.js';
@@ -19,9 +19,6 @@ const COUNT_EVERY_MS = 30_000;
 /** @typedef {{items: any[], next: string | number | null | undefined}} Page */
 /** @typedef {(limit: number, query?: Query, signal?: AbortSignal) => Promise<Page>} Reader */
 
-/** @param {unknown} error */
-const needsUpgrade = (error) => error instanceof ApiError && error.problem.code === 'upgrade_required';
-
 /**
  * @param {string} path
  * @param {string} member The name of the response's list.
@@ -34,20 +31,6 @@ const reader = (path, member, filter) => async (limit, query, signal = pageSigna
 };
 
 /**
- * Leaves out a parameter that the feature level, or a shard's release, does not have.
- * @param {string} path
- * @param {string} member
- * @param {Query} filter
- * @param {Query} newer
- * @returns {Reader}
- */
-const tolerantReader = (path, member, filter, newer) => (...args) =>
-  reader(path, member, { ...filter, ...newer })(...args).catch((error) => {
-    if (!needsUpgrade(error)) throw error;
-    return reader(path, member, filter)(...args);
-  });
-
-/**
  * Two kinds begin at feature level 10, and a shard of 1.2.0 would refuse their names.
  * @param {string[]} kinds Of the exceptions report.
  */
@@ -56,7 +39,7 @@ export const knownKinds = async (kinds) =>
     : kinds.filter((kind) => !['win_without_stake', 'rejected_win'].includes(kind)));
 
 /** @param {Query} filter */
-const newestExceptions = (filter) => tolerantReader('/reports/exceptions', 'rows', filter, { order: 'newest' });
+const newestExceptions = (filter) => reader('/reports/exceptions', 'rows', { ...filter, order: 'newest' });
 
 /** @type {Record<string, Reader>} */
 export const READERS = {
@@ -64,7 +47,7 @@ export const READERS = {
   'held-wins': reader('/held-wins', 'wins'),
   'stuck-rounds': (...args) =>
     newestExceptions({ kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(...args),
-  unallocated: tolerantReader('/unallocated', 'payments', {}, { status: 'unresolved' }),
+  unallocated: reader('/unallocated', 'payments', { status: 'unresolved' }),
   'kept-events': reader('/kept-events', 'events'),
   withdrawals: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
   // A row that turns out to be right stays in the report, so this reads only recent ones.
@@ -77,7 +60,6 @@ export const READERS = {
  * @typedef {object} Count
  * @property {number} found
  * @property {boolean} isWhole Otherwise more may be waiting: the read failed, or stopped early.
- * @property {boolean} [isAbsent] The feature level has no such list.
  */
 
 /** @type {Map<string, Count>} By the names of READERS. Empty until the first reads have ended. */
@@ -100,8 +82,8 @@ export function noteCount(name, { items, next }) {
 async function readCount(name) {
   try {
     noteCount(name, await READERS[name](COUNT_UP_TO, {}, AbortSignal.timeout(COUNT_EVERY_MS)));
-  } catch (error) {
-    counts.set(name, { found: 0, isWhole: needsUpgrade(error), isAbsent: needsUpgrade(error) });
+  } catch {
+    counts.set(name, { found: 0, isWhole: false });
     countEvents.dispatchEvent(new Event('change'));
   }
 }
@@ -129,7 +111,7 @@ export function watchCounts() {
  */
 export function countText(names) {
   const known = names.flatMap((name) => counts.get(name) ?? []);
-  if (known.length < names.length || known.every(({ isAbsent }) => isAbsent)) return undefined;
+  if (known.length < names.length) return undefined;
   const found = known.reduce((total, count) => total + count.found, 0);
   if (found <= COUNT_UP_TO && known.every(({ isWhole }) => isWhole)) return `${found}`;
   return found === 0 ? '?' : `${Math.min(found, COUNT_UP_TO)}+`;

@@ -41,15 +41,6 @@ async function readEntry({ type, id, gateway, player }) {
 }
 
 /**
- * For a node of 0.9.0, whose refund of an unallocated payment has no `replayed`.
- * @param {Booking} booking
- */
-export async function wasRepeat(booking) {
-  const entry = await readEntry(booking);
-  return entry !== undefined && entry.actor !== session()?.principal;
-}
-
-/**
  * Never fails: without the entry, the warning only lacks the name and the time.
  * @param {Booking} booking
  */

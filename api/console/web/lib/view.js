@@ -23,8 +23,7 @@ export async function openingMarks(player) {
 }
 
 /**
- * Prepares a change, and ties it to its player's mark. Below feature level 9 a mark has no revision,
- * and the request then has no condition.
+ * Prepares a change, and ties it to its player's mark.
  * @param {() => Change | Promise<Change>} prepare
  * @param {Marks} marks The dialog's. It gets the player's mark if only the form has named the player.
  * @param {Player} [shown] Given if the request takes a revision.

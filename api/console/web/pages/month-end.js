@@ -148,8 +148,7 @@ async function readOpenItems(query) {
   const end = endOfDay(query.to, query.tz);
   /** @type {(title: string, address: string, read: Reader, time: string) => Promise<any>} */
   const queue = (title, address, read, time) => read(QUEUE_ROWS).then(({ items, next }) =>
-    ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }),
-  (error) => (error.problem?.code === 'upgrade_required' ? { title, address, count: '0' } : Promise.reject(error)));
+    ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }));
   const items = [];
   const known = await knownKinds([...OPEN_ITEMS, ...ITEMS_TO_CHECK].map(([kind]) => kind));
   // One at a time, because a node runs only a few reports at once.

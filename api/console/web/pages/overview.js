@@ -112,7 +112,7 @@ function hourlyBars(rows) {
  * @returns {Promise<{title: string, bars: Bar[]}>}
  */
 async function readChart(filter, shards) {
-  // The days will do if hours cannot be had, as from a shard of 1.0.0. They report any other error.
+  // The days will do if hours cannot be had. They report any other error.
   const hours = await isYoung(shards).then((young) => (young ? recentRows('ggr', 3, { ...filter, group_by: 'hour' }) : [])).catch(() => []);
   if (hours.length > 0) return { title: 'By the hour', bars: hourlyBars(hours) };
   const days = await recentRows('ggr', DAYS, { ...filter, group_by: 'day' });

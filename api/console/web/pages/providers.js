@@ -8,7 +8,6 @@ import {
 } from '../actions/provider.js';
 import { get, path } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { readCluster } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { formatCount, label, plural } from '../lib/text.js';
@@ -165,7 +164,6 @@ export async function seemsSilent(provider) {
   const count = (/** @type {(row: Row) => number} */ of) => rows.reduce((sum, row) => sum + of(row), 0);
   const half = Math.floor(count((row) => row.bet_count) / 2);
   if (2 * half < SAMPLE_BETS_MIN || count((row) => row.win_count) > half) return false;
-  if ((await readCluster()).feature_level < 7) return false;
   const stuck = await get('/reports/exceptions',
     { ...query, kind: 'stuck_round', order: 'newest', limit: Math.min(half, SAMPLE_ROUNDS_MAX) });
   if (stuck.next === null) return false;

@@ -3,7 +3,6 @@
 import { formatAmount } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { readCluster } from '../lib/health.js';
 import { href } from '../lib/router.js';
 import { addDays, today } from '../lib/time.js';
 import { select } from './form.js';
@@ -46,7 +45,7 @@ export function ratePairs(rates) {
  * @returns {Promise<string | undefined>} None if there are no rates.
  */
 export async function reportingCurrency(currencies) {
-  if (currencies.length < 2 || (await readCluster()).feature_level < 5) return undefined;
+  if (currencies.length < 2) return undefined;
   const [first] = (await get('/rates', { limit: 1 })).rates;
   return first && (currencies.find((code) => code === localStorage.getItem(STORED)) ?? first.base);
 }

@@ -11,7 +11,6 @@
 /* What a sort key says of a player, beside the bits 1 << enum restriction. */
 enum {
     LOCKED_BY_COMPLIANCE = 1 << RESTRICTIONS,
-    CAN_KEEP_RECORDS = 2 << RESTRICTIONS,
 };
 
 /* A decoded sort key: a row of the file, or with line 0 a player of the ledger. */
@@ -54,7 +53,6 @@ static void write_existing(struct bytes *key, const json_t *player)
     bits |= ctl_text_is(player, "status", "closed") ? 1U << RESTRICTION_CLOSED : 0;
     bits |= ctl_is_true(player, "locked_by_compliance") ? LOCKED_BY_COMPLIANCE : 0;
     /* Revisions and keep_records both came with level 9, and each shard has its own level. */
-    bits |= ctl_number(player, "revision") != 0 ? CAN_KEEP_RECORDS : 0;
     write_key(key, slice_of(ctl_text(player, "id")), 0, bits,
               slice_of(ctl_text(player, "segment")));
 }
@@ -130,14 +128,6 @@ static int check_player(struct import *im, const struct entry *row, const struct
                          row->line, row->player,
                          known->segment[0] != '\0' ? "in the segment " : "without a segment",
                          known->segment);
-    }
-    if (row->value == RESTRICTION_CLOSED &&
-        (known->value & (1U << RESTRICTION_CLOSED | CAN_KEEP_RECORDS)) == 0) {
-        im->refusals++;
-        return fault_set(&im->fault,
-                         "line %" PRIu64 ": closing player '%s' needs feature level 9, which keeps "
-                         "the records; run `florinctl cluster upgrade`",
-                         row->line, row->player);
     }
     return 0;
 }
