@@ -60,7 +60,7 @@ test('CSV has a column for every field and keeps text as text', async () => {
 test('a changed or missing entry stops the export and leaves no file', async () => {
   const [first, second, third] = await cluster.ledger();
   for (const entries of [[first, { ...second, game: 'other' }, third], [first, third]]) {
-    const server = createServer((_, response) => response.end(JSON.stringify({ entries })));
+    const server = createServer((_, response) => response.end(JSON.stringify({ shards: [{ id: 'home' }], entries })));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     const result = await cluster.ctl(
       'export',

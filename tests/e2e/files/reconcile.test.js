@@ -188,13 +188,10 @@ test('a gateway: partial payouts, debt, and a deposit that was credited twice', 
   await post('chargebacks', 'cb', undefined, { player, original: 'd1' });
   await post('deposits', 'd2', '5', { player });
   await cluster.ok('psp', 'POST', '/v1/chargebacks/cb/reverse');
-  const twice = await cluster.ok('platform', 'POST', '/v1/deposits', {
-    id: 'd2',
-    player,
-    currency: 'EUR',
-    amount: '5',
-    gateway: 'psp',
-  });
+  // The gateway's report pairs with only one platform's.
+  const deposit = { id: 'd2', player, currency: 'EUR', amount: '5', gateway: 'psp' };
+  await cluster.ok('platform', 'POST', '/v1/deposits', deposit);
+  const twice = await cluster.ok(await cluster.addKey('second', 'platform'), 'POST', '/v1/deposits', deposit);
   const result = await reconcile(cluster, { gateway: 'psp', currency: 'eur' }, [
     'id,type,amount',
     'd1,deposit,100',

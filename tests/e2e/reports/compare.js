@@ -17,16 +17,13 @@ const OPTIONS = {
   exceptions: { groups: [], filters: ['kind'] },
 };
 
-// The naive reports lack these kinds of exception. tests/e2e/held-stakes.test.js has them.
-const NOT_MODELLED = ['rejected_win', 'win_without_stake'];
-
 export const secondsUntil = (time, now) =>
   Math.round((Date.parse(`2024-${time}Z`) - now) / 1000);
 const canonical = (rows) => rows.map((row) => Object.entries(row).sort().join(' ')).sort();
 
 async function exactRows(node, name, parameters) {
   const { columns } = (await getReport(node, name, { ...parameters, limit: 1 })).body;
-  const rows = (await allRows(node, name, parameters)).filter(({ kind }) => !NOT_MODELLED.includes(kind));
+  const rows = await allRows(node, name, parameters);
   for (const column of columns.filter(({ type }) => type === 'amount' || type === 'percent')) {
     for (const row of rows) row[column.name] &&= minor(row[column.name]);
   }
@@ -116,8 +113,9 @@ async function compareQueues(node) {
   }
 }
 
-/** Returns the names of the columns and exception kinds that had a value. */
-export async function compare(cluster, traffic, now, zones) {
+/** Returns the names of the columns and exception kinds that had a value. Exceptions of `ignoredKinds` are not compared. */
+export async function compare(cluster, traffic, now, zones, ignoredKinds = []) {
+  const compared = (rows) => canonical(rows.filter(({ kind }) => !ignoredKinds.includes(kind)));
   const ledger = await cluster.ledger();
   const seen = new Set();
   for (const tz of zones) {
@@ -128,7 +126,7 @@ export async function compare(cluster, traffic, now, zones) {
         const ask = (node) => exactRows(node, name, { ...parameters, tz });
         const [rows, ...others] = await Promise.all(cluster.nodes.map(ask));
         const title = `${name} ${tz} ${JSON.stringify(parameters)}`;
-        const [got, wanted] = [canonical(rows), canonical(expected)];
+        const [got, wanted] = [compared(rows), compared(expected)];
         const without = (list, other) => [title, ...list.filter((row) => !other.includes(row))];
         assert.deepEqual(without(got, wanted), without(wanted, got)); // for a short message
         assert.deepEqual(got, wanted);

@@ -22,7 +22,11 @@ const LATER_TIMES = [
   ...['04-07T13:16', '04-07T13:31', '04-09T12:01'],
 ];
 
+// The naive reports lack the rules by which level 10 lists these.
+const OF_LEVEL_10 = ['rejected_win', 'win_without_stake', 'rollback_after_win'];
+
 async function comparePlay(t, level9, zones) {
+  const ignored = level9 ? [] : OF_LEVEL_10;
   const cluster = await createCluster({ level9 });
   const clock = fakeClock(cluster, secondsUntil('03-29T12:00', Date.now()));
   const now = () => Date.parse(clock.now());
@@ -42,7 +46,7 @@ async function comparePlay(t, level9, zones) {
   traffic.facts.level3Seq = 1;
   await traffic.useLevel2(now);
   await play(EARLIER_TIMES);
-  await compare(cluster, traffic, now(), ['Europe/Malta']);
+  await compare(cluster, traffic, now(), ['Europe/Malta'], ignored);
 
   await traffic.useLevel3();
   if (level9) await traffic.returnShortfall();
@@ -54,7 +58,7 @@ async function comparePlay(t, level9, zones) {
   await rebuilt.stop();
   rmSync(`${rebuilt.dataDir}/reports`, { recursive: true });
   await rebuilt.start().ready();
-  const seen = await compare(cluster, traffic, now(), zones);
+  const seen = await compare(cluster, traffic, now(), zones, ignored);
 
   const kinds = ['stuck_round', 'held_win', 'tombstone', 'shortfall', 'correction', 'expired_hold', 'unmatched_settle'];
   const columns = [...Object.keys(MOVEMENTS), 'held', 'debt', 'unallocated', 'segment', 'open_stakes', 'pending_withdrawals'];

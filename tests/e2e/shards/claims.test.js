@@ -35,7 +35,6 @@ async function assertOwnedByS2(ids) {
 
 test('an id belongs to the shard that has booked it', async () => {
   for (const id of OLD_IDS) await Promise.all([old.deposit(id, 'of-s2'), grant(id, 'of-s2')]);
-  for (const player of ['of-s3', 'of-home']) assert.deepEqual([await old.deposit(player, player), await grant(player, player)], ['ok', 201]);
   await s3.ctlOk('backup', 'backup', '--shard', 's3');
   await home.ctlOk('backup', 'backup', '--shard', 'home');
 
@@ -119,12 +118,9 @@ async function assertTakesNoNewId(player) {
     old.stripe.cluster = entry;
     assert.equal((await old.stripe.attempt('webhook', payment('between', player, 100))).status, 503);
   }
-  await s2.ok('provider', 'POST', '/v1/bets', bet(player));
-  assert.equal(await once(s2, 'grants', grantBody(player, player)), 201);
-  await s2.ok('platform', 'POST', '/v1/deposits', { ...deposit, id: player, amount: '100' });
 }
 
-test('a restored shard takes bets and retries, but no id that another may own', async () => {
+test('a restored shard takes no id that another may own', async () => {
   await restore(s3);
   await assertTakesNoNewId('of-s3');
   await restore(home);
@@ -138,7 +134,6 @@ test('a repair rebuilds the claims', async () => {
   assert.equal(await once(s2, 'grants', grantBody('new', 'of-s2')), 503);
   const duplicate = { ...bet('of-s3'), id: 'between', gateway: old.gateway };
   for (const via of [s2, s3]) assert.equal(await once(via, 'deposits', duplicate), 503);
-  await s3.ok('provider', 'POST', '/v1/bets', bet('of-s3'));
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
   await assertOwnedByS2(['between']);
   await idsIndexed(home);

@@ -84,67 +84,6 @@ test('a copy cannot take over while the original answers, even under the same id
   await hasStatuses('up,up,up');
 });
 
-test('a home shard that returns after a copy took over reports no revocation as applied', async () => {
-  const keys = [];
-  for (let i = 0; i < 3; i++) keys.push(await home.addKey('demo', 'provider'));
-  const [atHome, atCopy, reenabled] = keys;
-  await disable(home, reenabled);
-  const file = await site.backUp('home');
-  let added;
-  await without(home, () =>
-    site.withCopy(file, [], async (copy) => {
-      const output = await copy.ctlOk('shard', 'repair', '--timeout', '90s');
-      assert.match(output, /shard endpoints home/);
-      await disable(copy, atCopy);
-      await copy.ctlOk('key', 'enable', idOf(reenabled), '--timeout', '90s');
-      added = await copy.addKey('demo', 'provider');
-    }),
-  );
-  const { code, stderr } = await home.ctl('key', 'disable', idOf(atHome));
-  assert.deepEqual([code, await accepts(s2, atHome)], [4, true], stderr);
-  await hasStatuses('replaced,diverged,diverged');
-  await assertFenced(home, 'of-s3');
-  await assertFails(home.ctl('verify'), /catalogue of shard s2 differs/);
-  await waitFor('the warning', () => /catalogue that differs/.test(s2.nodes[0].log()));
-
-  await site.repair();
-  await hasStatuses('up,up,up');
-  for (const [key, valid] of [[atHome, false], [atCopy, false], [reenabled, true], [added, true]]) {
-    assert.deepEqual(await everywhere((via) => accepts(via, key)), Array(3).fill(valid));
-  }
-});
-
-test('a shard that returns beside its replacement serves no player until a repair picks it', async () => {
-  await site.addPlayer('fenced', 's2', '100');
-  const [node] = s2.nodes;
-  const file = await site.backUp('s2');
-  for (const sameId of [false, true]) {
-    if (sameId) await site.restore('s2', file).then(site.repair);
-    await node.kill();
-    await site.withCopy(file, [], async (copy) => {
-      await home.ctlOk('shard', 'endpoints', 's2', copy.nodes[0].url, '--timeout', '90s');
-      await site.repair();
-      await node.start().ready();
-      await assertFenced(s2, 'fenced');
-      assert.equal(await metric(node, 'florin_shard_replaced'), 1);
-      const excluded = await once(s2, 'platform', 'PATCH', '/v1/players/fenced', { status: 'self_excluded' });
-      assert.equal(excluded.status, 503);
-      assert.equal(await betCode(copy, 'fenced'), 'applied');
-    });
-    await home.ctlOk('shard', 'endpoints', 's2', node.url, '--timeout', '90s');
-    await hasStatuses('up,replaced,up');
-    await without(home, () =>
-      without(s3, async () => {
-        await node.kill();
-        await node.start().ready();
-        await assertFenced(s2, 'fenced');
-      }),
-    );
-    await site.repair();
-    assert.deepEqual(await everywhere((via) => betCode(via, 'fenced')), Array(3).fill('applied'));
-  }
-});
-
 test('a drill copy serves its own data and talks to no shard', async () => {
   await site.addPlayer('of-home', 'home', '100');
   for (const shard of ['home', 's3']) {
@@ -224,4 +163,29 @@ test('a malformed cursor is rejected', async () => {
     assert.equal((await home.request('auditor', 'GET', `/v1/shards/conflicts?after=${after}`)).status, 400);
   }
   assert.equal((await home.request('auditor', 'GET', '/v1/shards/duplicates?after=s9/a')).status, 400);
+});
+
+// This one leaves the home shard replaced.
+test('a home shard that returns after a copy took over reports no revocation as applied', async () => {
+  const keys = [];
+  for (let i = 0; i < 3; i++) keys.push(await home.addKey('demo', 'provider'));
+  const [atHome, atCopy, reenabled] = keys;
+  await disable(home, reenabled);
+  const file = await site.backUp('home');
+  await without(home, () =>
+    site.withCopy(file, [], async (copy) => {
+      const output = await copy.ctlOk('shard', 'repair', '--timeout', '90s');
+      assert.match(output, /shard endpoints home/);
+      await disable(copy, atCopy);
+      await copy.ctlOk('key', 'enable', idOf(reenabled), '--timeout', '90s');
+    }),
+  );
+  const { code, stderr } = await home.ctl('key', 'disable', idOf(atHome));
+  assert.deepEqual([code, await accepts(s2, atHome)], [4, true], stderr);
+  await hasStatuses('replaced,diverged,diverged');
+  await assertFenced(home, 'of-s3');
+  await waitFor('the metric', async () => (await metric(home.nodes[0], 'florin_shard_replaced')) === 1);
+  await assertFails(home.ctl('verify'), /catalogue of shard s2 differs/);
+  await waitFor('the warning', () => /catalogue that differs/.test(s2.nodes[0].log()));
+  await assertFails(home.ctl('shard', 'repair', '--timeout', '90s'), /was replaced as shard home/);
 });

@@ -46,7 +46,7 @@ test('a return leaves the block beneath the exclusion, however often it is asked
   for (const { status, body } of [...responses, await ask('ann')]) assert.deepEqual([status, body.status], [200, 'blocked']);
   assert.equal(outcome(await post('provider', 'bets', money('ann', '1'))), 'player_blocked');
   assert.deepEqual((await events('ann')).filter(({ status }) => status === 'active').map(({ reason }) => reason), ['By email']);
-  assert.equal((await update('ann', { status: 'active' })).body.status, 'active');
+  assert.equal((await update('ann', { status: 'active', if_revision: (await read('players/ann')).revision })).body.status, 'active');
 });
 
 test('a repeat during the wait, and a request for an active player, write nothing', async () => {
@@ -134,7 +134,7 @@ test('each row of florinctl’s timeline says what changed', async () => {
   await create('gil-2', undefined);
   const changes = [
     [{ withdrawals_locked: true, reason: 'r' }, 'true'], [{ withdrawals_locked: false }, 'false'], [{ same_person_as: 'gil-2' }, 'gil-2'],
-    [{ clear: ['same_person_as'], reason: 'r' }, 'link'], [{ clear: ['rule_set'] }, 'rule_set'], [{ metadata: { a: 'b' } }, 'set'], [{ metadata: {} }, 'erased'],
+    [{ clear: ['same_person_as'], reason: 'r' }, 'link'], [{ clear: ['rule_set'] }, 'rule_set'], [{ metadata: { a: 'b' } }, 'set'], [{ clear: ['metadata'] }, 'erased'],
     [{ currencies: ['EUR'] }, '["EUR"]'], [{ time_zone: 'Asia/Seoul' }, 'Asia/Seoul'], [{ reminder_s: 60 }, '60'],
   ];
   await create('gil', 'a-week', ...changes.map(([body]) => body));

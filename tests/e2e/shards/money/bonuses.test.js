@@ -134,7 +134,7 @@ test("max_bet bounds a whole request, and a bet without a game has its session's
   await send('platform', 'bonuses', terms(player, '100', { max_bet: '5', weights: 'no-keno' }));
   const items = Array.from({ length: 20 }, () => ({ type: 'bet', id: unique('b'), amount: '5' }));
   assert.equal(outcome(await post('provider', 'transactions', money(player, undefined, { items, round: 'many' }))), 'bonus_restricted');
-  const list = await beexar.betwin({ player, currency: 'EUR' }, items.map(({ id }) => ['bet', id, '5']));
+  const list = await beexar.betwin(await enter(beexar, player), items.map(({ id }) => ['bet', id, '5']));
   assert.equal(list.meta.api_code, '100');
   const { id: session } = await send('platform', 'sessions', { player, provider: 'demo', game: 'keno' });
   assert.equal(outcome(await post('provider', 'bets', money(player, '5', { session, round: 'keno' }))), 'bonus_restricted');
