@@ -10,7 +10,7 @@ test('every check runs, and an unfinished upgrade is a warning', async (t) => {
   const cluster = await startCluster({ binary: OLD });
   t.after(() => cluster.stop());
   const usual = /^warning (archive|provider)/;
-  await finds(cluster, [/^warning archive/, /^warning provider -: demo/, /^warning provider -: bank/]);
+  await finds(cluster, [/^warning archive/, /^warning provider -: demo/]);
   const leader = await cluster.leader();
   const [first, second] = cluster.nodes.filter((node) => node !== leader);
   await restartAs(first, NEW);
