@@ -1,7 +1,7 @@
 #!/bin/bash
 # A new node in the place of one whose data is lost: `make replace NODE=2` calls it.
 #
-# It does what an operator does (docs/operations.md, a dead node replaced): a new id, an empty folder
+# It does what an operator does (docs/operating/membership.md#replace-a-node): a new id, an empty folder
 # formatted with --join, then `florinctl cluster replace`. Interrupted anywhere, it goes on.
 set -euo pipefail
 cd "$(dirname "$0")/.."

@@ -2,7 +2,6 @@
 
 A warning fails `make site`.
 """
-import json
 import logging
 import re
 from pathlib import Path
@@ -14,7 +13,6 @@ LINK = re.compile(r"\[([^]]*)\]\(([^)#]+)[^)]*\)")
 LIST_ITEM = re.compile(r"(-|\d+\.) ")
 FENCE = re.compile(r"( *)(```\w*)")
 LIST_MAX = 15  # entries in one list of the sidebar
-UNSEARCHED = "reference/older-levels/"
 
 
 def slug(heading: str, separator: str) -> str:
@@ -102,16 +100,8 @@ def on_page_markdown(markdown: str, page: Any, config: Any, files: Any) -> str:
     return convert_blocks(LINK.sub(name_source_file, markdown))
 
 
-def trim_search(index: Path) -> None:
-    """Pages about older levels would outrank the pages about today's rules."""
-    search = json.loads(index.read_text())
-    search["docs"] = [doc for doc in search["docs"] if not doc["location"].startswith(UNSEARCHED)]
-    index.write_text(json.dumps(search))
-
-
 def on_post_build(config: Any) -> None:
     site = Path(config["site_dir"]).resolve()
-    trim_search(site / "search/search_index.json")
     pages = {path: path.read_text() for path in site.rglob("*.html")}
     for path, html in pages.items():
         for url in re.findall(r'(?:\ssrc|<link[^>]*\shref)="((?:\w+:)?//[^"]*)', html):

@@ -24,7 +24,6 @@ docs-test: $(BINARIES) $(SITE) $(FLORIN_DEV) $(COPY_BALANCE) $(NPM_TOOLS) ## run
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive#set-up restoring-by-hand#restore reopening second-shard site-loss restoring-by-hand#restore" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive#set-up warm-failover#keep-a-cold-standby drill#rehearse-by-hand to-the-standby restoring-by-hand#restore reopening" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) warm-failover#keep-a-warm-standby second-shard second-warm-shard first-site-dies warm-failover#fail-over first-site-returns warm-failover#return-after-a-failover warm-failover#switch-over" \
-	    "$(RUNBOOKS) $(BUILD) $(INSTALL) stop-all restores" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive#take-a-backup only-a-backup restoring-by-hand#restore reopening restoring-by-hand#give-up-a-restore disaster-recovery reopening" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) wrong-leader differing-replicas#replicas-differ" \
 	    "$(RUNBOOKS) $(MAINTENANCE)"

@@ -53,7 +53,7 @@ reopen_shards() {
 
 case $1 in # nothing answers
 install-by-hand) exit ;; # the ledger is still empty
-first-site-dies | site-loss | stop-all | wrong-leader) exit ;;
+first-site-dies | site-loss | wrong-leader) exit ;;
 restoring-by-hand#give-up-a-restore) # only a restored log has a generation
     for data in ../host[123]/var/lib/florin; do
         test -e "$data/raft.~1~/generation"

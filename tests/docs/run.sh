@@ -8,7 +8,7 @@
 # a machine to those in NEW. A host is a directory with its own /etc and /var/lib, and both its
 # address and its 127.0.0.1 become one loopback address. Host N is 10.0.0.N, host 1N is 10.0.1.N (a
 # second shard), host 2N is 10.1.0.N (a standby), and host 3N is 10.1.1.N (the second shard's).
-# A PAGE is found in docs/operating, in docs/reference/older-levels, or among the preparations in
+# A PAGE is found in docs/operating, or among the preparations in
 # tests/docs/scenes. With an ANCHOR, only that section and its subsections run. outcome.sh knows each
 # runbook by the same address. SHOW=1 prints the commands' output.
 set -euo pipefail
@@ -68,7 +68,7 @@ ln -sfn "$new" "$work/host4/package"
 # Prints a runbook as a script for the workstation. Blocks for hosts become scripts of their own.
 translate() { # PAGE[#ANCHOR]
     local block hosts n folder
-    for folder in operating reference/older-levels ../tests/docs/scenes; do
+    for folder in operating ../tests/docs/scenes; do
         [ ! -e "docs/$folder/${1%%#*}.md" ] || break
     done
     manual_section "$folder/$1" | awk -v out="$work/$1" '

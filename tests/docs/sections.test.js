@@ -5,7 +5,7 @@ import { test } from 'node:test';
 
 import { captures, exists, files, fromManual, pages, read, section } from './pages.js';
 
-const RUNBOOK_FOLDERS = ['operating', 'reference/older-levels', '../tests/docs/scenes'];
+const RUNBOOK_FOLDERS = ['operating', '../tests/docs/scenes'];
 
 /** The words of the chains that make passes to run.sh, each as an address. */
 function runbooks() {

@@ -1,7 +1,7 @@
 /* Merges two copies of a player. If shards were restored from backups of different histories, one
  * player can exist on two shards, with transactions on each. That arises only below feature level
  * 4, so a reader of today's rules can skip this folder. types/shard/merge.h defines the steps, and
- * docs/reference/older-levels/duplicate-players.md describes them for operators.
+ * docs/operating/old-data.md says what they leave behind.
  *
  * Terms:
  *   owner      the copy that the directory names; it stays

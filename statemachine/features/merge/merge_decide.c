@@ -3,8 +3,7 @@
  * A decision gives the amount that the player gains or loses, compared with the owner's outcome. If
  * the owner has rejected a bet of 30 that the stray accepted and the provider has booked, staff
  * decide -30. The amount is booked as a correction. For two reports of a payment, staff say instead
- * whether they are the same (merge_choice.c). docs/reference/older-levels/duplicate-players.md
- * lists the cases.
+ * whether they are the same (merge_choice.c).
  *
  * Guarantees:
  * - A decision is applied whole or not at all, and only once for each item.
