@@ -6,7 +6,7 @@
 // 2. At most one clerk is told to pay a payout.
 // 3. No restriction is loosened that the dialog did not name. clerk.js checks this at every confirmation.
 // 4. No clerk returns a stake and leaves the win that the bet has paid, with a round or without.
-// 5. No clerk is told to pay a payout that was booked after a write-off.
+// 5. No clerk is told to pay a payout that was booked after the rollback of a spent win.
 // 6. A retry finds the request that was booked.
 // 7. Metadata stops no clerk.
 //
@@ -170,9 +170,10 @@ async function checkLaws({ ticket, event, mishap }, player, [anna, ben]) {
   const win = entries.find(({ id }) => id === `${player}-late` && !entries.some(({ original }) => original === id));
   assert.ok(!isAfter(win, ({ type, original }) => type === 'rollback' && byId(original).type === 'bet'), 'a stake was returned beside its win');
 
-  const writeOff = entries.find((entry) => Number(entry.written_off) > 0);
-  assert.ok(!(anna.outcomes.includes('success') && isAfter(writeOff, ({ type }) => type === 'withdrawal_confirm')), 'a payout followed a write-off');
-  if (writeOff) reached.add('write-off');
+  const isOrder = ({ type, category }) => type === 'withdrawal_confirm' && !category?.startsWith('paid_'); // or a report
+  const spent = entries.find(({ id, debt }) => id === `${player}-undone` && Number(debt) > 0);
+  assert.ok(!(anna.outcomes.includes('success') && isAfter(spent, isOrder)), 'a payout followed a debt');
+  if (spent) reached.add('debt');
 
   assert.ok(!(mishap === 'a lost response' && anna.outcomes.includes('discarded')), 'a booked request was called not booked');
 
@@ -208,6 +209,6 @@ for (const [number, episode] of drawEpisodes().entries()) {
 }
 
 test('the episodes have reached each safeguard', () => {
-  const wanted = ['success', 'warned', 'unknown', 'stale', 'repeat', 'discarded', 'write-off', 'approver: success', 'approver: warned'];
+  const wanted = ['success', 'warned', 'unknown', 'stale', 'repeat', 'discarded', 'debt', 'approver: success', 'approver: warned'];
   assert.deepEqual(wanted.filter((outcome) => !reached.has(outcome)), []);
 });

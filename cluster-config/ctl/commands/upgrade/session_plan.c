@@ -8,7 +8,7 @@
  * Below level 10, require_session also stops prizes. The home shard is raised last, so the policies
  * change only after its raise. A later run changes them only if it has the option: that finishes an
  * interrupted run, and a plain repeat does not undo `provider set --require-session no`. */
-#include "cluster-config/ctl/commands/session_plan.h"
+#include "cluster-config/ctl/commands/upgrade/session_plan.h"
 
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
