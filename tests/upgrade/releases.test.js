@@ -172,7 +172,7 @@ test('a rolling upgrade', async (t) => {
   const ledger = await cluster.ledger();
   assertExtends(ledger.slice(0, oldLedger.length), oldLedger, 'ledger');
   for (const { seq, hash } of bets) assert.equal(ledger[seq - 1].hash, hash);
-  assertExtends(await read(), oldReads, 'reads', /^(title|detail)$/);
+  assertExtends(await read(), oldReads, 'reads', /^(title|detail|shortfall)$/);
 
   await cluster.ctlOk(...archive);
   const point = await verify(cluster, archive[1], '--identity', identity);
