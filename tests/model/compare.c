@@ -88,11 +88,17 @@ static bool wrong(struct engine *e, const char *what, struct slice name)
 
 static bool same_mark(struct engine *e, const struct model *m, const struct record *r)
 {
+    const struct m_note *note = &m->notes[r->seq - 1];
     struct transaction row = {0};
 
-    return r->type != COMMAND_ROLLBACK ||
-           (state_transaction_of(&e->f.machine->state, r, &row, &e->f.fault) >= 0 &&
-            row.follows_win == m->notes[r->seq - 1].follows_win);
+    if (state_transaction_of(&e->f.machine->state, r, &row, &e->f.fault) < 0) {
+        return false;
+    }
+    if (r->type != COMMAND_SETTLE && row.hold_cause != note->cause) {
+        return wrong(e, "the cause of the hold differs at", r->id);
+    }
+    return (row.follows_win == note->follows_win || wrong(e, "follows_win differs at", r->id)) &&
+           (row.lacks_stake == note->lacks_stake || wrong(e, "lacks_stake differs at", r->id));
 }
 
 /* Walks one answer's records, which must be the model's at seqs given by `next_seq`. */
@@ -108,9 +114,11 @@ static bool same_ledger(struct engine *e, struct model *m, struct bytes *bytes)
             return false;
         }
         while (answer_next_record(&a, &r, &e->f.fault) == 1) {
-            if (++seq > m->seq || !records_equal(&r, &m->records[seq - 1]) ||
-                !same_mark(e, m, &r)) {
+            if (++seq > m->seq || !records_equal(&r, &m->records[seq - 1])) {
                 return wrong(e, "the ledger differs at", r.id);
+            }
+            if (!same_mark(e, m, &r)) {
+                return false;
             }
         }
         q.seq = a.next;
@@ -132,6 +140,7 @@ bool compare_new_records(struct engine *e, const struct model *m, bool say)
     ok = engine_ask(e, &q, &a, &bytes) == 0;
     while (ok && answer_next_record(&a, &r, &e->f.fault) == 1 && ++seq <= m->seq) {
         ok = records_equal(&r, &m->records[seq - 1]) || wrong(e, "the ledger differs at", r.id);
+        ok = ok && same_mark(e, m, &r);
         if (!ok && say) {
             printf("    engine: ");
             say_record(stdout, &r);

@@ -1,6 +1,8 @@
 /* What has a name, asked of the engine and held against the model. */
 #include "tests/model/compare.h"
 
+#include "tests/model/money/rules.h"
+
 static bool wrong(struct engine *e, const char *what, struct slice name)
 {
     fault_set(&e->f.fault, "asked afterwards: %s %.*s", what, (int)name.len, name.base);
@@ -19,9 +21,9 @@ static bool same_texts(const struct slice *a, const struct slice *b, unsigned n)
     return true;
 }
 
-static bool same_policy(const struct policy *a, const struct policy *b)
+static bool same_policy(const struct policy *a, const struct policy *b, enum shortfall shortfall)
 {
-    return a->shortfall == b->shortfall && a->settlement == b->settlement &&
+    return a->shortfall == shortfall && a->settlement == b->settlement &&
            a->require_session == b->require_session && a->deny_adjust == b->deny_adjust &&
            a->review_settles == b->review_settles && a->silent_losses == b->silent_losses &&
            a->shared_ids == b->shared_ids && a->n_max_wins == b->n_max_wins &&
@@ -49,7 +51,8 @@ static bool same_principals(struct engine *e, struct model *m, struct bytes *byt
         if (p->role == ROLE_NONE
                 ? a.verdict != VERDICT_UNKNOWN_PROVIDER
                 : a.verdict != VERDICT_APPLIED || a.role != p->role ||
-                      a.principal_disabled != p->disabled || !same_policy(&a.policy, &p->policy)) {
+                      a.principal_disabled != p->disabled ||
+                      !same_policy(&a.policy, &p->policy, model_shortfall(m, q.name))) {
             return wrong(e, "principal", q.name);
         }
     }
@@ -78,7 +81,7 @@ static bool same_keys(struct engine *e, struct model *m, struct bytes *bytes)
         if (a.verdict != VERDICT_APPLIED || a.role != k->role || a.disabled != k->disabled ||
             a.key_kind != k->kind || !slice_equal(a.principal, k->principal) ||
             !slice_equal(a.key_sealed, k->sealed) || a.principal_disabled != p->disabled ||
-            !same_policy(&a.policy, &p->policy) ||
+            !same_policy(&a.policy, &p->policy, model_shortfall(m, k->principal)) ||
             (k->kind == KEY_BEARER &&
              memcmp(a.secret_hash, k->secret_hash, SECRET_HASH_BYTES) != 0)) {
             return wrong(e, "key", q.name);

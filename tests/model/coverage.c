@@ -7,6 +7,7 @@
 #include "statemachine/types/zone_rules.h"
 #include "tests/model/money_commands.h"
 #include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
 #include "tests/model/bonus/rules.h"
 
 struct situation {
@@ -19,7 +20,7 @@ static void count_situations(struct coverage *seen, struct model *m, const struc
     const struct m_note *note = &m->notes[r->seq - 1];
     const struct record *subject = &m->records[note->subject_seq - 1];
     const struct record *bet = model_bet_of(m, subject);
-    enum shortfall policy = model_principal(m, r->principal)->policy.shortfall;
+    enum shortfall policy = model_shortfall(m, r->principal);
     bool is_rollback = r->type == COMMAND_ROLLBACK, in_list = m->seq > m->call.seq_before + 1;
     bool with_house = is_rollback && r->amount_minor + model_owed(r) < r->requested_minor;
     bool old = is_old(m, subject->seq), is_part = r->requested_minor < subject->requested_minor;
@@ -136,10 +137,64 @@ static bool has_suffix(struct slice id, const char *suffix)
     return foreign_id_strip(&id, slice_of(suffix));
 }
 
+/* The rules of level 10. `r` is a record of the command, or all zero if it has made none. */
+static void count_money_rules(struct coverage *seen, struct model *m, const struct command *c,
+                              enum verdict verdict, const struct record *r)
+{
+    const struct m_note *note = r->seq != 0 ? &m->notes[r->seq - 1] : &(struct m_note){0};
+    const bool ends_fee = r->type == COMMAND_ROLLBACK && note->subject_seq != 0 &&
+                          m->records[note->subject_seq - 1].type == COMMAND_ADJUST;
+    const bool is_chargeback = r->type == COMMAND_CHARGEBACK && r->verdict == VERDICT_APPLIED &&
+                               c->type == COMMAND_CHARGEBACK;
+    const struct situation rules[MONEY_RULES] = {
+        {"held after a void", note->cause == HOLD_CAUSE_STAKE_VOIDED},
+        {"held after a round void", note->cause == HOLD_CAUSE_ROUND_VOIDED},
+        {"held after a rollback", note->cause == HOLD_CAUSE_STAKE_RETURNED},
+        {"held after a rejection", note->cause == HOLD_CAUSE_BET_REJECTED},
+        {"held for its unknown bet", note->cause == HOLD_CAUSE_BET_UNKNOWN},
+        {"stake retaken", record_is(r, CATEGORY_RETAKE)},
+        {"stake voided again", record_is(r, CATEGORY_VOID_AGAIN)},
+        {"released without a stake", r->type == COMMAND_WIN_RELEASE && note->lacks_stake},
+        {"paid bet rejected", r->type == COMMAND_BET && note->lacks_stake},
+        {"win rejected for good", record_is(r, CATEGORY_UNPAID)},
+        {"void of a winning bet", verdict == VERDICT_BET_HAS_RESULT},
+        {"release without a choice", verdict == VERDICT_WHICH_WIN},
+        {"fee returned with its round", ends_fee && c->type == COMMAND_ROUND_VOID},
+        {"debt instead of clamp",
+         r->type == COMMAND_ROLLBACK && model_owed(r) > 0 &&
+             model_principal(m, r->principal)->policy.shortfall == SHORTFALL_CLAMP},
+        {"debtor not paid", verdict == VERDICT_PLAYER_IN_DEBT &&
+                                c->type == COMMAND_WITHDRAW_CONFIRM && !c->check_debt},
+        {"two reports paired", m->call.pairs},
+        {"refunded deposit charged back",
+         is_chargeback && model_taken_from(m, note->deposit_seq) >
+                              m->records[note->deposit_seq - 1].amount_minor},
+        {"funds hidden", m->call.hides_funds},
+        {"prize without a session", r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED &&
+                                        model_lacks_session(m, c) && r->bet.len == 0},
+        {"plain closing kept records", verdict == VERDICT_APPLIED && c->status == PLAYER_CLOSED &&
+                                           !(c->sets & SET_KEEP_RECORDS) &&
+                                           model_player(m, c->player)->records_kept},
+        {"unseen block kept", verdict == VERDICT_REVISION_REQUIRED},
+        {"metadata full", verdict == VERDICT_METADATA_FULL},
+    };
+
+    for (size_t i = 0; i < MONEY_RULES; i++) {
+        seen->money_rules[i].name = rules[i].name;
+        seen->money_rules[i].count += m->level_10 && rules[i].met;
+    }
+}
+
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict)
 {
     count_desk_rules(seen, m, c, verdict);
+    if (m->seq == m->call.seq_before) {
+        count_money_rules(seen, m, c, verdict, &(struct record){0});
+    }
+    for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
+        count_money_rules(seen, m, c, verdict, &m->records[i]);
+    }
     if (verdict != VERDICT_APPLIED || c->dry_run || !m->level_3) {
         return;
     }
@@ -162,6 +217,19 @@ void coverage_add(struct coverage *seen, struct model *m, const struct command *
     }
 }
 
+/* Returns the number of rules that were never met. */
+static unsigned report_required(unsigned level, const struct counted *rules, size_t n)
+{
+    unsigned gaps = 0;
+
+    printf("model: from level %u, each at least once:", level);
+    for (size_t i = 0; i < n; i++) {
+        printf(" %s %" PRIu64 "%s", rules[i].name, rules[i].count, i + 1 < n ? "," : "\n");
+        gaps += rules[i].count == 0;
+    }
+    return gaps;
+}
+
 unsigned coverage_report_gaps(const struct coverage *seen)
 {
     unsigned gaps = 0;
@@ -179,12 +247,8 @@ unsigned coverage_report_gaps(const struct coverage *seen)
                seen->links[i].count);
     }
     printf("\n");
-    for (size_t i = 0; i < DESK_RULES; i++) {
-        printf("%s%s %" PRIu64, i == 0 ? "model: from level 9, each at least once: " : ", ",
-               seen->desk_rules[i].name, seen->desk_rules[i].count);
-        gaps += seen->desk_rules[i].count == 0;
-    }
-    printf("\n");
+    gaps += report_required(FEATURE_LEVEL_9, seen->desk_rules, DESK_RULES);
+    gaps += report_required(FEATURE_LEVEL_10, seen->money_rules, MONEY_RULES);
     for (unsigned i = 0; i <= UINT8_MAX; i++) {
         if ((is_money_command(i) || i == COMMAND_APPROVE || i == COMMAND_REJECT) &&
             seen->types[i] == 0) {

@@ -5,7 +5,7 @@
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9 };
+enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9, MONEY_RULES = 22 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */
@@ -16,7 +16,8 @@ struct coverage {
         const char *name;
         uint64_t count;
     } situations[SITUATIONS];                            /* hard combinations of rules */
-    struct counted links[LINKS], desk_rules[DESK_RULES]; /* the rules of level 4 and later */
+    struct counted links[LINKS], desk_rules[DESK_RULES]; /* the rules of levels 4 to 9 */
+    struct counted money_rules[MONEY_RULES];             /* of level 10 */
 };
 
 /* Counts the command that the model has just decided. */

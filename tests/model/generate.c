@@ -181,6 +181,8 @@ void generator_command(struct generator *g, struct command *c)
         {COMMAND_IMPORT, imports, generator_import},
         {COMMAND_IMPORT_USAGE, g->huge_percent == 0 ? imports / 12 : 0, generator_import_usage},
         {COMMAND_CHARGEBACK, g->disputes, generator_chargeback},
+        {COMMAND_CHARGEBACK, g->model.level_9 ? g->payments / 12 : 0, generator_appeal},
+        {COMMAND_PLAYER_UPDATE, g->level_6 ? 20 : 0, generator_metadata},
         {COMMAND_REFUND, g->disputes / 2, generator_chargeback},
         {COMMAND_REVERSAL, g->disputes / 2, generator_reversal},
         {COMMAND_CORRECTION, g->tight ? 2 * g->staff : g->staff / 2, generator_correction},
@@ -313,7 +315,8 @@ static const struct command *next_command(struct generator *g)
     }
     if (g->model.level_8 && generator_percent(g, 7)) {
         generator_closing(g, &c);
-    } else if (!generator_sequel(g, &c)) {
+    } else if (!generator_stake_sequel(g, &c) && !generator_payment_sequel(g, &c) &&
+               !generator_sequel(g, &c)) {
         generator_command(g, &c);
     }
     generator_shard(g, &c);
@@ -450,10 +453,15 @@ static void character(struct generator *g, size_t n)
     g->level_9_step =
         g->level_8_step +
         (generator_percent(g, 70) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
-    if (generator_percent(g, 20)) { /* or few commands would meet the newest rules */
+    g->level_10_step =
+        g->level_9_step +
+        (generator_percent(g, 50) ? 0 : chance_below(&g->chance, (unsigned)(n / 2) + 1));
+    if (generator_percent(g,
+                          g->tight ? 55 : 25)) { /* or few commands would meet the newest rules */
         g->level_3_step = g->upgrade_step = 40 + g->upgrade_step / 16;
         g->level_4_step = g->level_5_step = g->level_6_step = g->level_3_step;
         g->level_7_step = g->level_8_step = g->level_9_step = g->level_3_step;
+        g->level_10_step = g->level_3_step + (generator_percent(g, 40) ? 0 : n / 3);
     }
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;

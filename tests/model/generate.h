@@ -29,8 +29,8 @@ struct generator {
 
     size_t upgrade_step; /* at or beyond the script's end: it stays at level 1 */
     size_t level_3_step; /* likewise; if equal, level 2 is skipped */
-    size_t level_4_step, level_5_step, level_6_step, level_7_step, level_8_step,
-        level_9_step;                          /* likewise */
+    size_t level_4_step, level_5_step, level_6_step, level_7_step, level_8_step, level_9_step,
+        level_10_step;                         /* likewise */
     unsigned long_percent;                     /* ids that need level 2 */
     unsigned reference_percent;                /* steps of a play that have a reference */
     unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
@@ -155,6 +155,14 @@ void generator_aim_at_hold(struct generator *g, struct command *c);
 /* May add `paid` or `check_debt` to a confirmation. */
 void generator_report_payout(struct generator *g, struct command *c);
 
+/* Makes a gateway Adyen or Stripe, or enters the appeal of a dispute that its gateway has decided.
+ */
+void generator_appeal(struct generator *g, struct command *c);
+
+/* payment/generate_sequel.c: from level 9, may make a payment that follows a recent one, and then
+ * returns true. */
+bool generator_payment_sequel(struct generator *g, struct command *c);
+
 /* staff/generate_review.c */
 void generator_correction(struct generator *g, struct command *c); /* or opening balance */
 void generator_review(struct generator *g, struct command *c);     /* void or release */
@@ -162,10 +170,16 @@ void generator_review(struct generator *g, struct command *c);     /* void or re
 void generator_preview(struct generator *g, struct command *c);
 /* May give a command the present or an outdated revision of its player. */
 void generator_view(struct generator *g, struct command *c);
+/* An update that sets or removes a few of twenty metadata keys. */
+void generator_metadata(struct generator *g, struct command *c);
 /* Closings with and without records, reopenings, and blocks during a break. */
 void generator_closing(struct generator *g, struct command *c);
 /* May make a command that follows a recent void or unallocated payment, and then returns true. */
 bool generator_sequel(struct generator *g, struct command *c);
+
+/* staff/generate_stake.c: from level 9, may make the next step after a recent void, held win,
+ * retake or fee, and then returns true. */
+bool generator_stake_sequel(struct generator *g, struct command *c);
 
 /* protection/generate_lock.c */
 void generator_lock(struct generator *g, struct command *c);

@@ -93,7 +93,7 @@ static void extend_player(struct generator *g, struct command *c)
     if (sets(g, c, SET_CURRENCIES, 20) && generator_percent(g, 40)) {
         c->currencies[c->n_currencies++] = generator_currency(g);
     }
-    if (sets(g, c, SET_METADATA, 15) && generator_percent(g, 80)) {
+    if ((c->sets & SET_METADATA) == 0 && sets(g, c, SET_METADATA, 15) && generator_percent(g, 80)) {
         c->metadata = metadata(g);
     }
     if (sets(g, c, SET_TIME_ZONE, 15)) {
@@ -226,9 +226,10 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
     g->level_6 = step + EARLY_STEPS >= g->level_6_step;
     if (step == g->level_3_step || step == g->level_4_step || step == g->level_5_step ||
         step == g->level_6_step || step == g->level_7_step || step == g->level_8_step ||
-        step == g->level_9_step) {
+        step == g->level_9_step || step == g->level_10_step) {
         g->n_old = g->n_made;
-        command_upgrade(c, step == g->level_9_step   ? FEATURE_LEVEL_9
+        command_upgrade(c, step == g->level_10_step  ? FEATURE_LEVEL_10
+                           : step == g->level_9_step ? FEATURE_LEVEL_9
                            : step == g->level_8_step ? FEATURE_LEVEL_8
                            : step == g->level_7_step ? FEATURE_LEVEL_7
                            : step == g->level_6_step ? FEATURE_LEVEL_6

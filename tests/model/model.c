@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/level.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/staff/rules.h"
@@ -360,6 +361,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_1_seq = m->level_2 ? m->level_1_seq : m->seq;
         m->level_2_seq = m->level_3 ? m->level_2_seq : m->seq;
         m->level_3_seq = m->level_4 ? m->level_3_seq : m->seq;
+        m->level_9_seq = m->level_10 ? m->level_9_seq : m->seq;
         const bool rises = c->scale > m->level;
 
         m->level = rises ? c->scale : m->level;
@@ -371,6 +373,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_7 = m->level >= FEATURE_LEVEL_7;
         m->level_8 = m->level >= FEATURE_LEVEL_8;
         m->level_9 = m->level >= FEATURE_LEVEL_9;
+        m->level_10 = m->level >= FEATURE_LEVEL_10;
         if (rises) {
             model_keep_waiting_holds(m);
         }
@@ -461,12 +464,19 @@ static const struct command *name_person(struct model *m, const struct command *
     return copy;
 }
 
-/* Of the ids that a gateway's events derive, only these are generated. */
+/* Whether the id ends like those that a gateway's events derive. */
 static bool takes_derived_id(const struct command *c)
 {
-    const size_t len = strlen(":reverse");
+    static const char *const suffixes[] = {"reverse",  "rest",    "lost",  "unallocated",
+                                           "replaced", "gateway", "merged"};
+    bool found = false;
 
-    return c->id.len > len && memcmp(c->id.base + c->id.len - len, ":reverse", len) == 0;
+    for (size_t i = 0; i < sizeof suffixes / sizeof *suffixes; i++) {
+        struct slice id = c->id;
+
+        found |= foreign_id_strip(&id, slice_of(suffixes[i]));
+    }
+    return found;
 }
 
 static void execute(struct model *m, const struct command *c, struct m_outcome *out)
@@ -509,7 +519,7 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         model_expire_bonuses(m);
     }
     *o = (struct outcome){.at_ms = m->clock_ms};
-    m->call = (struct m_context){.type = c->type, .seq_before = m->seq};
+    m->call = (struct m_context){.sent = c, .type = c->type, .seq_before = m->seq};
     if (c->type != COMMAND_UPGRADE && command_level(c) > m->level) {
         o->verdict = VERDICT_UPGRADE_REQUIRED;
         return;

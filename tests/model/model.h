@@ -12,6 +12,7 @@
 
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
+#include "statemachine/types/hold_cause.h"
 #include "statemachine/types/query.h"
 #include "statemachine/types/reopening/phase.h"
 #include "tests/model/table.h"
@@ -28,6 +29,7 @@ struct m_principal {
     uint64_t origin;
     bool disabled;
     struct policy policy;
+    struct slice dialect; /* its name, or empty */
 };
 
 struct m_key {
@@ -108,6 +110,7 @@ struct m_transaction {
     uint64_t seq;       /* 0: not decided yet */
     uint64_t rolled_by; /* seq of the rollback that reversed or tombstoned it */
     uint64_t origin;
+    bool is_paired; /* a payment: a second sender has reported it */
     unsigned items; /* an atomic call's id: of so many records, from seq on, that are its items' */
 };
 
@@ -184,10 +187,16 @@ struct m_note {
     unsigned undoes_in;      /* of a rollback: bit `1 << period` where its original still counts */
     unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
+    enum hold_cause cause;  /* of a win or adjustment that was held at level 10 */
+    bool is_for_round;      /* of such a win: its protocol has one win for all bets of a round */
+    bool lacks_stake;       /* the record has left a paid win without its stake */
+    bool has_retake;        /* of a release */
+    bool splits_anew;       /* of a release: its basis replaces that of its win */
     bool keeps_split;       /* of a win of zero: it corrects one that was split, or all cash */
     bool follows_win;       /* of a bet's rollback: a win of that bet stood */
     bool corrects_void;     /* of a win: staff had voided the result that it corrects */
     unsigned lost_again_in; /* of a reinstatement: the periods that began after the refund */
+    unsigned regained_in;   /* of the next refund: those of them that have not ended */
     bool of_earlier_leg;    /* of a win: it corrects one from before its round's leg */
     int64_t offset_minor;   /* of a held credit: what it has taken off the loss already */
     int64_t offsets_minor;  /* of an operation's last record: that of all its credits */
@@ -293,8 +302,9 @@ struct model {
     uint64_t n_ever_listed, n_waived; /* the waiver covers the first n_waived */
     uint64_t opened_seq, closed_seq;
     unsigned level;
-    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8, level_9; /* or higher */
-    uint64_t level_1_seq, level_2_seq, level_3_seq; /* the last record before each upgrade */
+    /* Each of these means that level or a higher one. */
+    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8, level_9, level_10;
+    uint64_t level_1_seq, level_2_seq, level_3_seq, level_9_seq; /* the last of each level */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
     bool begins_entry;        /* the next command is the first of its log entry */
@@ -340,6 +350,7 @@ struct model {
 
     /* The command that is being decided, for its steps to see. */
     struct m_context {
+        const struct command *sent; /* NULL while the ledger acts by itself */
         bool previews; /* it will be undone, so it adds no approval and lists no rejection */
         enum command_type type;
         unsigned flags;         /* of a play */
@@ -349,6 +360,8 @@ struct model {
         bool in_doubt;          /* ... or has a rollback that undoes nothing */
         bool repeats_rejection; /* it has met one that was recorded earlier */
         bool has_win;           /* a play */
+        bool pairs;             /* it has met another sender's report of its payment */
+        bool hides_funds;       /* an outcome of it does */
         bool block_waits;       /* it has set a block during a self-exclusion */
         bool meets_refusal;     /* an event, under whose id an entry was rejected as rolled_back */
         bool has_waiver;
@@ -500,8 +513,10 @@ struct deed {
     uint64_t settle_seq;  /* these as in m_note */
     int64_t prepaid_minor, taken_minor, deferred_minor, only_for_minor;
     struct m_unmatched unmatched;
-    bool withheld, is_sole_play;
-    bool is_held; /* with settle_seq, where review_minor does not tell */
+    bool withheld, is_sole_play, splits_anew;
+    enum hold_cause cause;      /* why it would be held */
+    enum hold_cause stake_fate; /* of a win at level 10 */
+    bool is_held;               /* with settle_seq, where review_minor does not tell */
     struct reached_limit limit;
     struct m_shift bonus;
     struct m_basis basis;

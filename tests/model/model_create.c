@@ -1,5 +1,6 @@
 /* Creation: a name is taken once; the same request again (same origin: our own nodes) is fine. And
  * what an operator changes later: principals, keys, passwords. */
+#include "statemachine/types/dialect/settings.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/protection/rules.h"
 
@@ -136,10 +137,22 @@ static enum verdict update_principal(struct model *m, const struct command *c)
     if ((c->sets & SET_IDS_SCOPE) && c->ids_scope != p->policy.ids_scope) {
         return VERDICT_IDS_SCOPE_FIXED;
     }
+    struct dialect_change change = {.to.name = p->dialect};
+
+    if (c->payload.len > 0) {
+        dialect_change_decode(c->payload, &change);
+    }
+    if (c->payload.len > 0 && c->role == ROLE_GATEWAY && p->policy.ids_scope == IDS_PER_PLAYER) {
+        return VERDICT_IDS_SCOPE_FIXED;
+    }
+    if (p->dialect.len > 0 && !slice_equal(p->dialect, change.to.name)) {
+        return VERDICT_ALREADY_EXISTS;
+    }
     verdict = model_update_policy(m, c, &p->policy);
     if (verdict != VERDICT_APPLIED) {
         return verdict;
     }
+    p->dialect = change.to.name;
     p->disabled = c->sets & SET_DISABLED ? c->disabled : p->disabled;
     p->policy.shortfall = c->sets & SET_SHORTFALL ? c->shortfall : p->policy.shortfall;
     p->policy.rate_per_s = c->sets & SET_RATE ? c->rate_per_s : p->policy.rate_per_s;

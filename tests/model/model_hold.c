@@ -207,7 +207,9 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
         model_keep_hold(m, c, o->verdict);
         return;
     }
-    if (c->check_debt && !c->paid && !is_resending(m) &&
+    const bool asks_to_pay = m->level_10 && confirms && !slice_equal(c->principal, h->gateway);
+
+    if ((c->check_debt || asks_to_pay) && !c->paid && !is_resending(m) &&
         model_debt(m, h->player, h->currency) > 0) {
         model_decline(m, &d, VERDICT_PLAYER_IN_DEBT, o);
         model_keep_hold(m, c, o->verdict);

@@ -59,7 +59,8 @@ static unsigned differences(const struct model *m, const struct command *c, cons
     bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;
     bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
     bits |= c->win_kind == r->win_kind ? 0 : CONFLICT_KIND;
-    bits |= r->type == COMMAND_ROLLBACK || slice_equal(c->category, r->category)
+    bits |= r->type == COMMAND_ROLLBACK || r->type == COMMAND_WIN ||
+                    slice_equal(c->category, r->category)
                 ? 0
                 : CONFLICT_CATEGORY;
     if (r->imported &&
@@ -96,6 +97,10 @@ void model_first_answer(struct model *m, const struct m_transaction *t, uint64_t
         o->funds.bonus = model_bonus_balance(m, r->player, r->currency);
         o->limit = note->limit;
     }
+    if (model_hides_funds(m, r, o->replayed)) {
+        o->has_funds = false;
+        m->call.hides_funds = true;
+    }
     if (m->level_2 && t->seq <= m->level_1_seq) { /* level 1 kept neither */
         o->funds.first_available_minor = r->balance_minor;
         o->limit = (struct reached_limit){0};
@@ -109,7 +114,7 @@ void model_again(struct model *m, const struct m_transaction *t, const struct co
 
     o->conflicts = t->items > 0 ? CONFLICT_TYPE : differences(m, c, r);
     if (c->type == COMMAND_WITHDRAW && r->type == COMMAND_WITHDRAW &&
-        r->verdict == VERDICT_APPLIED &&
+        r->verdict == VERDICT_APPLIED && !(m->level_10 && *model_alias(m, c, r->id) != 0) &&
         (slice_equal(c->principal, r->principal) || !precedes_opening(m, r))) {
         const struct m_hold *h = model_hold(m, r->principal, r->player, r->id);
         bool by_rule_set = c->expires_s == 0 && h->expires_at_ms == UINT64_MAX &&
@@ -334,6 +339,26 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }
 
+/* Reports list a win that is rejected for good. A play's rejection of a win leaves the id free. */
+static bool is_unpaid(const struct model *m, const struct deed *d, enum verdict verdict)
+{
+    return m->level_10 && d->c->type == COMMAND_WIN && d->asked > 0 && verdict != VERDICT_APPLIED &&
+           verdict != VERDICT_ROLLED_BACK && m->call.type != COMMAND_PLAY;
+}
+
+static void note_stake(struct model *m, const struct deed *d, bool rejects_paid_bet)
+{
+    const struct record *r = &m->records[m->seq - 1];
+    struct m_note *note = &m->notes[m->seq - 1];
+
+    note->cause = m->level_10 && r->held ? d->cause : HOLD_CAUSE_NONE;
+    note->is_for_round = m->level_10 && r->held && (m->call.flags & PLAY_SETTLES_ROUND);
+    note->splits_anew = d->splits_anew;
+    note->lacks_stake =
+        rejects_paid_bet ||
+        (r->verdict == VERDICT_APPLIED && d->stake_fate != HOLD_CAUSE_NONE && d->prepaid_minor > 0);
+}
+
 void model_write_down(struct model *m, struct deed *d, enum verdict verdict, struct outcome *o)
 {
     bool follows_win = false;
@@ -369,7 +394,7 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         .actor = d->actor,
         .key = c->key,
         .reason = d->reason.len > 0 && verdict == VERDICT_APPLIED ? d->reason : c->reason,
-        .category = c->category,
+        .category = is_unpaid(m, d, verdict) ? slice_of("unpaid") : c->category,
         .metadata = c->metadata,
         .terms = d->terms,
     };
@@ -383,9 +408,9 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         r.amount_minor = c->type == COMMAND_ROLLBACK && d->subject_seq == 0 ? 0 : d->asked;
         follow_round(m, d);
     } else if (verdict == VERDICT_APPLIED) {
+        follows_win = model_follows_win(m, d);
         follow_round(m, d);
         r.category = model_unsettle(m, d) ? slice_of("unsettles") : r.category;
-        follows_win = model_follows_win(m, d);
         model_book_bonus(m, d, &r);
         move_money(m, d, &r);
         if (c->type == COMMAND_WITHDRAW) {
@@ -400,8 +425,11 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         verdict == VERDICT_APPLIED && model_corrects_earlier_leg(m, c, r.round);
     const bool keeps_split = model_has_split(m, model_corrected(m, c));
     const bool corrects_void = verdict == VERDICT_APPLIED && model_corrects_void(m, c);
+    const bool rejects_paid_bet = m->level_10 && c->type == COMMAND_BET &&
+                                  verdict != VERDICT_APPLIED && model_rejects_paid_bet(m, d);
 
     model_append(m, &r);
+    note_stake(m, d, rejects_paid_bet);
     m->notes[r.seq - 1].of_earlier_leg = of_earlier_leg;
     m->notes[r.seq - 1].keeps_split = keeps_split;
     m->notes[r.seq - 1].corrects_void = corrects_void;
@@ -468,8 +496,12 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
             return;
         }
     }
+    first = first->seq == 0 && model_aliased(m, c) != NULL ? model_aliased(m, c) : first;
     if (first->seq != 0) {
         model_again(m, first, c, o);
+        return;
+    }
+    if (m->level_10 && c->gateway.len > 0 && !model_has_tombstone(m, d) && model_pair(m, c, o)) {
         return;
     }
     o->verdict = model_named(m, d);

@@ -142,7 +142,25 @@ static bool shares_refunds_period(struct model *m, enum limit_period period)
         seq--;
     }
     return !is_old(m, seq) && m->notes[seq - 1].periods[period] == note->periods[period] &&
-           was_counted(m, &m->records[seq - 1], period);
+           was_counted(m, &m->records[seq - 1], period) &&
+           (m->notes[seq - 1].regained_in & 1U << period) == 0;
+}
+
+/* Whether the newest record refunds a stake whose retake was a loss of this very period. */
+static bool regains(struct model *m, enum limit_period period)
+{
+    const struct m_note *note = &m->notes[m->seq - 1];
+
+    for (const struct record *r = older_than(m, &m->records[m->seq - 1]);
+         r != NULL && r->seq > note->subject_seq; r = older_than(m, r)) {
+        const struct m_note *retake = &m->notes[r->seq - 1];
+
+        if (r->verdict == VERDICT_APPLIED && retake->subject_seq == note->subject_seq) {
+            return (retake->lost_again_in & 1U << period) != 0 &&
+                   retake->periods[period] == note->periods[period];
+        }
+    }
+    return false;
 }
 
 void model_note_usage(struct model *m)
@@ -162,6 +180,9 @@ void model_note_usage(struct model *m)
             note->undoes_in |= 1U << period;
         } else if (m->level_8 && r->reinstates && !shares_refunds_period(m, period)) {
             note->lost_again_in |= 1U << period;
+        } else if (m->level_10 && r->type == COMMAND_ROLLBACK && !r->reinstates &&
+                   note->subject_seq != 0 && regains(m, period)) {
+            note->regained_in |= 1U << period;
         }
         if (!m->level_3 && changes_funds) {
             model_account(m, player_account(r->player), r->currency)->old_periods[period] =
@@ -223,7 +244,8 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
         return r->type == COMMAND_DEPOSIT ? r->amount_minor : 0;
     }
     if (r->verdict != VERDICT_APPLIED || !is_play ||
-        (kind == LIMIT_STAKE && (!is_stake || note->is_fee))) {
+        (kind == LIMIT_STAKE &&
+         (!is_stake || note->is_fee || (subject->type == COMMAND_ADJUST && r != subject)))) {
         return 0;
     }
     int64_t of_bonus = kind == LIMIT_LOSS ? note->bonus.won - note->bonus.staked : 0;
@@ -235,13 +257,17 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
         return of_bonus + (is_stake ? subject->amount_minor : -r->requested_minor);
     }
     const bool is_lost_again = kind == LIMIT_LOSS && (note->lost_again_in & 1U << period) != 0;
+    const bool is_regained = kind == LIMIT_LOSS && (note->regained_in & 1U << period) != 0;
 
-    if ((note->undoes_in & 1U << period) == 0 && !is_lost_again) {
+    if ((note->undoes_in & 1U << period) == 0 && !is_lost_again && !is_regained) {
         return 0;
     }
     int64_t minor = of_bonus + (r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor + model_owed(r)
                                                                 : -r->amount_minor);
 
+    if (is_regained) {
+        return smaller(minor, 0);
+    }
     /* The house may have covered converted cash, but taking back a win is never a gain. */
     return (is_stake && !is_lost_again) || minor > 0 ? minor : 0;
 }
@@ -389,6 +415,20 @@ static bool forbidden(const struct model *m, const struct m_player *p, const str
     return c->until_ms != 0 && (p->until_ms == 0 || c->until_ms < p->until_ms);
 }
 
+/* Whether the update lifts or shortens a block that its sender may not have seen. */
+static bool unblocks_unseen(const struct model *m, const struct m_player *p,
+                            const struct command *c)
+{
+    if (!m->level_10 || c->if_revision != 0 || !(c->sets & SET_STATUS) ||
+        model_status(m, p) != PLAYER_BLOCKED) {
+        return false;
+    }
+    const uint64_t until_ms = model_until(m, p);
+    const bool is_shorter = c->until_ms != 0 && (until_ms == 0 || c->until_ms < until_ms);
+
+    return c->status == PLAYER_ACTIVE || (c->status == PLAYER_BLOCKED && is_shorter);
+}
+
 enum verdict model_limits_fit(struct model *m, const struct command *c,
                               int64_t minor[static LIMIT_CHANGES_MAX])
 {
@@ -461,10 +501,15 @@ void model_player_update(struct model *m, const struct command *c, struct outcom
         o->verdict = VERDICT_FORBIDDEN_CHANGE;
         return;
     }
+    if (unblocks_unseen(m, p, c)) {
+        o->verdict = VERDICT_REVISION_REQUIRED;
+        return;
+    }
     o->verdict = (c->sets & SET_LAPSES) && c->until_ms > m->clock_ms + 42 * 86400000ULL
                      ? VERDICT_BREAK_TOO_LONG
                      : model_check_controls(m, c);
-    if ((o->verdict == VERDICT_APPLIED || o->verdict == VERDICT_UNKNOWN_CURRENCY) &&
+    if ((o->verdict == VERDICT_APPLIED || o->verdict == VERDICT_UNKNOWN_CURRENCY ||
+         o->verdict == VERDICT_METADATA_FULL) &&
         model_check_link(m, c) != VERDICT_APPLIED) {
         o->verdict = model_check_link(m, c);
     }

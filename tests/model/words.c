@@ -186,6 +186,8 @@ static void say_level_2(FILE *out, const struct command *c)
     fputs(c->staff ? " staff" : "", out);
     fprintf(out, "%s%s%s", c->paid ? " paid" : "", c->missing_win ? " missing_win" : "",
             c->check_debt ? " check_debt" : "");
+    fprintf(out, "%s%s", c->another_win ? " another_win" : "",
+            c->without_stake ? " without_stake" : "");
     fprintf(out, "%s%s%s", c->negative ? " negative" : "", c->no_expiry ? " no_expiry" : "",
             c->metadata.len > 0 ? " metadata" : "");
     if (c->type == COMMAND_SESSION_OPEN) {

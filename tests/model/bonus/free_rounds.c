@@ -39,12 +39,13 @@ static enum verdict check(struct model *m, const struct command *c, uint32_t rou
 }
 
 /* Each generated payload has one encoding. */
-static void again(const struct command *c, const struct command *first, struct outcome *o)
+static void again(const struct model *m, const struct command *c, const struct command *first,
+                  struct outcome *o)
 {
     const struct free_rounds_terms a = free_rounds_terms_of(c), b = free_rounds_terms_of(first);
     bool same = slice_equal(c->provider, first->provider) && a.rounds == b.rounds &&
                 a.expires_s == b.expires_s && a.has_bonus == b.has_bonus &&
-                bonus_terms_equal(&a.bonus, &b.bonus) &&
+                model_repeats_terms(m, a.bonus, &b.bonus) &&
                 a.bonus_amount.digits == b.bonus_amount.digits &&
                 decimal_at_largest_scale(c->amount) == decimal_at_largest_scale(first->amount);
 
@@ -69,7 +70,7 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
     struct m_rounds *r = rounds_of(m, c->id);
 
     if (r->grant != NULL) {
-        again(c, r->grant, o);
+        again(m, c, r->grant, o);
         return;
     }
     o->verdict = check(m, c, t.rounds);

@@ -21,6 +21,9 @@ uint64_t model_spins_bonus(struct model *m, struct slice player, struct slice cu
 struct bonus_balance model_bonus_balance(struct model *m, struct slice player,
                                          struct slice currency);
 unsigned model_weight(struct model *m, const struct bonus_terms *terms, const struct command *bet);
+/* Whether a repeated grant asks for the terms of the first. */
+bool model_repeats_terms(const struct model *m, struct bonus_terms asked,
+                         const struct bonus_terms *first);
 void model_bonus_command(struct model *m, const struct command *c, struct outcome *o);
 void model_expire_bonuses(struct model *m);
 /* For a self-exclusion or closing. */

@@ -179,14 +179,15 @@ static int64_t part_of(int64_t minor, struct m_ratio ratio)
     return ratio.whole == 0 ? 0 : (int64_t)((wide_sum)minor * ratio.part / ratio.whole);
 }
 
-/* A win that was released as the missing win has the basis of that release. */
+/* The release of the missing win, or of one that overtook its bet, gives the win a new basis. */
 static const struct m_basis *basis_of(struct model *m, const struct record *win)
 {
     const uint64_t seq =
         win->type == COMMAND_WIN ? model_end(m, win, "release")->transaction.seq : 0;
-    const bool was_missing = seq != 0 && slice_is(m->records[seq - 1].category, "missing_win");
+    const bool is_new = seq != 0 && (slice_is(m->records[seq - 1].category, "missing_win") ||
+                                     m->notes[seq - 1].splits_anew);
 
-    return &note_of(m, was_missing ? &m->records[seq - 1] : win)->basis;
+    return &note_of(m, is_new ? &m->records[seq - 1] : win)->basis;
 }
 
 static struct m_ratio ratio_now(struct model *m, const struct record *win)
@@ -419,12 +420,36 @@ void model_split_win(struct model *m, struct deed *d)
     d->bonus.from_debt = due - smaller(due, cash);
 }
 
+/* The bet by which a win is split that was held until that bet came; or NULL. */
+static const struct record *awaited_bet(struct model *m, const struct record *win)
+{
+    const struct m_note *note = note_of(m, win);
+    const struct record *bet = model_bet_of(m, win);
+
+    return note->cause == HOLD_CAUSE_BET_UNKNOWN && win->win_kind != WIN_PROMO &&
+                   note->settle_seq == 0 && !note->basis.is_spin && bet != NULL &&
+                   bet->amount_minor > 0 &&
+                   (note_of(m, bet)->basis.leg != 0 || note_of(m, bet)->bonus.seq != 0)
+               ? bet
+               : NULL;
+}
+
 void model_split_release(struct model *m, struct deed *d, const struct record *win,
                          const struct record *settle)
 {
     if (m->bonuses.n > 0 && settle != NULL && note_of(m, win)->prepaid_minor == 0) {
         d->basis = (struct m_basis){.fixed = ratio_now(m, settle),
                                     .is_spin = note_of(m, settle)->basis.is_spin};
+        count(m, d, d->basis.fixed, 0, d->asked);
+        d->bonus.part = d->bonus.won;
+    } else if (awaited_bet(m, win) != NULL) {
+        const struct record *bet = awaited_bet(m, win);
+        const struct m_note *stake = note_of(m, bet);
+
+        d->splits_anew = true;
+        d->basis = (struct m_basis){
+            .fixed = {stake->basis.leg != 0 ? stake->basis.bonus_seq : stake->bonus.seq,
+                      stake->bonus.part, bet->amount_minor}};
         count(m, d, d->basis.fixed, 0, d->asked);
         d->bonus.part = d->bonus.won;
     } else if (m->bonuses.n > 0 && win->type != COMMAND_ADJUST) {

@@ -2,6 +2,7 @@
 #include "statemachine/types/bonus/weights.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/money/rules.h"
+#include "tests/model/payment/rules.h"
 #include "tests/model/protection/rules.h"
 #include "tests/model/bonus/rules.h"
 #include "tests/model/staff/rules.h"
@@ -326,13 +327,23 @@ static enum verdict decide_grant(struct model *m, const struct deed *d)
                : model_check_grant_deposit(m, d);
 }
 
+bool model_repeats_terms(const struct model *m, struct bonus_terms asked,
+                         const struct bonus_terms *first)
+{
+    /* A request that once meant `pay` by default now means `review`. */
+    if (m->level_10 && !first->reviews_late_spins) {
+        asked.reviews_late_spins = false;
+    }
+    return bonus_terms_equal(&asked, first);
+}
+
 static void grant_again(struct model *m, const struct deed *d, struct outcome *o)
 {
     const struct record *first = &m->records[d->own->seq - 1];
 
     model_again(m, d->own, d->c, o);
     if (first->type == COMMAND_BONUS_GRANT &&
-        (!bonus_terms_equal(&first->terms, &d->terms) ||
+        (!model_repeats_terms(m, d->terms, &first->terms) ||
          (first->verdict == VERDICT_APPLIED &&
           first->bonus.required_minor != required_by(d->c, first)))) {
         *o = (struct outcome){.verdict = VERDICT_IDEMPOTENCY_CONFLICT,
@@ -349,6 +360,7 @@ static void grant(struct model *m, const struct command *c, struct outcome *o)
     if (named(m, c->player, c->id) == NULL) {
         expire_own(m, c->player, c->currency);
     }
+    d.own = d.own->seq == 0 && model_aliased(m, c) != NULL ? model_aliased(m, c) : d.own;
     if (d.own->seq != 0) {
         grant_again(m, &d, o);
         return;

@@ -142,6 +142,20 @@ static enum verdict replace_payment(struct m_event *e, struct record wrong)
     return VERDICT_APPLIED;
 }
 
+/* Level 10: the player of a platform's equal deposit under the event's id, or nobody. */
+static struct slice reported_player(struct m_event *e)
+{
+    const struct record *report =
+        model_platform_report(e->m, e->c->principal, e->c->id, slice_of(""));
+    int64_t minor;
+
+    return e->m->level_10 && report != NULL &&
+                   read_amount(e, report->currency, &minor) == VERDICT_APPLIED &&
+                   minor == report->requested_minor
+               ? report->player
+               : slice_of("");
+}
+
 static enum verdict receive(struct m_event *e)
 {
     const struct record *known = find(e, e->c->id);
@@ -154,8 +168,8 @@ static enum verdict receive(struct m_event *e)
     if (known != NULL && !verdict_is_success(known->verdict)) {
         return set_aside(e, known->verdict);
     }
-    if (known != NULL && deposit.player.len == 0) {
-        deposit.player = known->player;
+    if (deposit.player.len == 0) {
+        deposit.player = known != NULL ? known->player : reported_player(e);
     }
     o.verdict = VERDICT_UNKNOWN_PLAYER;
     if (deposit.player.len > 0) {

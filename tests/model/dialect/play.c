@@ -186,7 +186,7 @@ static struct wallet wallet_of(struct model *m, const struct m_play *p, enum ver
         newest = p->decided[i].result.seq > newest->result.seq ? &p->decided[i] : newest;
     }
     finishes_play = m->level_3 && verdict == VERDICT_APPLIED && newest->outcome.has_record &&
-                    newest->outcome.verdict == VERDICT_APPLIED;
+                    newest->outcome.verdict == VERDICT_APPLIED && newest->outcome.has_funds;
     if (verdict == VERDICT_UNKNOWN_SESSION || (model_lacks_session(m, c) && !finishes_play)) {
         return (struct wallet){0};
     }

@@ -32,6 +32,9 @@ struct slice model_numbered_id(struct model *m, struct slice id, const char *wor
 struct slice model_with_pair(struct model *m, struct slice metadata, const char *key,
                              struct slice value);
 
+/* A copy of at most TABLE_KEY_MAX bytes that lives as long as the model. */
+struct slice model_keep_text(struct model *m, struct slice text);
+
 /* grant.c; a grant without a player does not exist. */
 struct grant *model_grant(struct model *m, struct slice provider, struct slice id);
 void model_grant_command(struct model *m, const struct command *c, struct outcome *o);

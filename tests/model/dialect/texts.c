@@ -5,7 +5,7 @@
 #include "statemachine/types/dialect/foreign_id.h"
 #include "tests/model/dialect/rules.h"
 
-static struct slice keep(struct model *m, struct slice text)
+struct slice model_keep_text(struct model *m, struct slice text)
 {
     struct table_key key = table_key1(text);
 
@@ -16,7 +16,7 @@ struct slice model_derived_id(struct model *m, struct slice id, const char *word
 {
     char derived[ID_MAX + 1];
 
-    return keep(m, foreign_id_derive(id, slice_of(word), derived));
+    return model_keep_text(m, foreign_id_derive(id, slice_of(word), derived));
 }
 
 struct slice model_numbered_id(struct model *m, struct slice id, const char *word)
@@ -36,5 +36,5 @@ struct slice model_with_pair(struct model *m, struct slice metadata, const char 
         memcpy(builder.packed, metadata.base, metadata.len);
     }
     metadata_add(&builder, slice_of(key), value);
-    return keep(m, metadata_packed(&builder));
+    return model_keep_text(m, metadata_packed(&builder));
 }

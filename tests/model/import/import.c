@@ -384,7 +384,7 @@ void model_import(struct model *m, const struct command *c, struct outcome *o)
         book(m, &row, o);
     } else if (!record_of(m, first)->imported) {
         o->verdict = VERDICT_ALREADY_BOOKED;
-    } else if (row.c.type == COMMAND_REVERSAL && first == row.d.own) {
+    } else if (row.c.type == COMMAND_REVERSAL) { /* a derived id has no content to compare */
         model_first_answer(m, first, c->origin, o);
     } else {
         model_again(m, first, &row.c, o);

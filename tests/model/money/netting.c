@@ -29,7 +29,7 @@ static int64_t house_part(struct model *m, const struct deed *d, struct m_claim 
                           int64_t lacking)
 {
     enum shortfall policy =
-        m->call.has_waiver ? SHORTFALL_DEBT : model_principal(m, d->c->principal)->policy.shortfall;
+        m->call.has_waiver ? SHORTFALL_DEBT : model_shortfall(m, d->c->principal);
     wide_sum *uncovered = &model_currency(m, d->currency)->uncovered_minor;
     int64_t repaid = claim.repaid_minor;
     int64_t lost =

@@ -2,6 +2,7 @@
 #include "tests/model/reopening/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/settle/rules.h"
 #include "tests/model/staff/rules.h"
 
 enum verdict model_update_policy(struct model *m, const struct command *c, struct policy *p)
@@ -32,6 +33,13 @@ enum verdict model_update_policy(struct model *m, const struct command *c, struc
     next.shared_ids |= c->shared_ids;
     *p = next;
     return VERDICT_APPLIED;
+}
+
+enum shortfall model_shortfall(struct model *m, struct slice principal)
+{
+    const enum shortfall chosen = model_principal(m, principal)->policy.shortfall;
+
+    return m->level_10 && chosen == SHORTFALL_CLAMP ? SHORTFALL_DEBT : chosen;
 }
 
 static bool allows_debit(const struct model *m, const struct session_info *s, struct slice currency)
@@ -81,10 +89,18 @@ bool model_bet_is_final(struct model *m, const struct record *bet)
            (transaction_of(m, bet)->rolled_by != 0 || has_standing_win(m, bet));
 }
 
-static enum verdict check_named_bet(struct model *m, const struct command *c)
+static enum verdict check_named_bet(struct model *m, const struct deed *d)
 {
+    const struct command *c = d->c;
     const struct record *bet = model_named_bet(m, c);
 
+    /* The provider knows nothing of a void, so for its policy the bet stands. */
+    if (d->stake_fate == HOLD_CAUSE_STAKE_VOIDED || d->stake_fate == HOLD_CAUSE_ROUND_VOIDED) {
+        return model_principal(m, c->principal)->policy.settlement == SETTLEMENT_ONCE &&
+                       bet != NULL && has_standing_win(m, bet)
+                   ? VERDICT_ALREADY_SETTLED
+                   : VERDICT_APPLIED;
+    }
     if (bet != NULL && model_bet_is_final(m, bet)) {
         return VERDICT_ALREADY_SETTLED;
     }
@@ -103,6 +119,22 @@ bool model_above_max_win(struct model *m, const struct command *c, int64_t minor
     return above;
 }
 
+/* Whether require_session stops a win or an adjustment. */
+static bool needs_session(struct model *m, const struct command *c)
+{
+    if (!m->level_10) {
+        return model_lacks_session(m, c) &&
+               !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c));
+    }
+    if (acts_as_bet(m, c)) {
+        return model_lacks_session(m, c);
+    }
+    /* A fee that is lent takes the player's own money, which any earlier session allows. */
+    return c->negative && model_lends_fee(m, c) &&
+           model_lacks_session(m,
+                               &(struct command){.principal = c->principal, .player = c->player});
+}
+
 enum verdict model_provider_policy(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
@@ -110,20 +142,25 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     bool pays = c->type == COMMAND_WIN || (m->level_3 && c->type == COMMAND_ADJUST && !c->negative);
     enum verdict verdict;
 
-    if (!is_resending(m) && model_lacks_session(m, c) &&
-        !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c))) {
+    if (!is_resending(m) && needs_session(m, c)) {
         return VERDICT_SESSION_REQUIRED;
     }
     if (pays &&
         (model_above_max_win(m, c, d->asked) || (c->type == COMMAND_ADJUST && m->call.in_doubt))) {
         d->review_minor = d->asked;
+        d->cause =
+            c->type == COMMAND_ADJUST && m->call.in_doubt ? HOLD_CAUSE_FEE : HOLD_CAUSE_MAX_WIN;
     }
     if (c->type != COMMAND_WIN) {
         return VERDICT_APPLIED;
     }
-    d->review_minor =
-        model_spins_mismatch(m, c) || model_is_late_spin(m, d) ? d->asked : d->review_minor;
-    if (model_round(m, c->principal, c->player, c->round)->voided) {
+    if (model_spins_mismatch(m, c) || model_is_late_spin(m, d)) {
+        d->review_minor = d->asked;
+        d->cause = HOLD_CAUSE_FREE_SPINS;
+    }
+    if (m->level_10) {
+        d->stake_fate = model_fate_of_stake(m, d);
+    } else if (model_round(m, c->principal, c->player, c->round)->voided) {
         return VERDICT_ROUND_CLOSED;
     }
     verdict = m->level_3 ? model_check_win_round(m, d) : VERDICT_APPLIED;
@@ -133,5 +170,5 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     }
     return verdict != VERDICT_APPLIED || p->settlement == SETTLEMENT_UNCHECKED || c->bet.len == 0
                ? verdict
-               : check_named_bet(m, c);
+               : check_named_bet(m, d);
 }

@@ -65,6 +65,14 @@ static bool has_early_win(struct model *m, const struct record *bet)
     return false;
 }
 
+bool model_is_overtaken(struct model *m, const struct command *bet)
+{
+    return has_early_win(m, &(struct record){.principal = bet->principal,
+                                             .id = bet->id,
+                                             .currency = bet->currency,
+                                             .previous = model_player(m, bet->player)->last_seq});
+}
+
 bool model_had_early_win(struct model *m, const struct record *bet)
 {
     for (const struct record *r = older_than(m, bet); r != NULL && !is_old(m, r->seq);
@@ -103,7 +111,8 @@ enum verdict model_check_win_round(struct model *m, struct deed *d)
     const struct record *bet = model_named_bet(m, c);
 
     d->round = c->round.len == 0 && bet != NULL ? bet->round : c->round;
-    if (bet != NULL && model_round(m, c->principal, c->player, bet->round)->voided) {
+    if (!m->level_10 && bet != NULL &&
+        model_round(m, c->principal, c->player, bet->round)->voided) {
         return VERDICT_ROUND_CLOSED;
     }
     if (!(m->call.flags & PLAY_SETTLES_ROUND) || !settles(c->bet, c->win_kind) ||
@@ -155,12 +164,8 @@ static void reopen(const struct model *m, struct m_round *round)
 void model_join_leg(struct model *m, struct m_round *round, const struct command *bet)
 {
     struct m_leg leg = model_leg(m, bet->principal, bet->player, bet->round);
-    const struct record next = {.principal = bet->principal,
-                                .id = bet->id,
-                                .currency = bet->currency,
-                                .previous = model_player(m, bet->player)->last_seq};
 
-    if ((leg.settled && leg.first_bet == 0) || has_early_win(m, &next)) {
+    if ((leg.settled && leg.first_bet == 0) || model_is_overtaken(m, bet)) {
         return;
     }
     if (leg.first_bet != 0 && (leg.settled || round->closed)) {
@@ -174,7 +179,8 @@ void model_join_leg(struct model *m, struct m_round *round, const struct command
 
 void model_rejoin_leg(struct model *m, struct m_round *round, const struct record *bet)
 {
-    if (round->bets == 0 && round->leg_since != 0 && bet->seq >= round->leg_since &&
+    if (!round->voided && round->bets == 0 && round->leg_since != 0 &&
+        bet->seq >= round->leg_since &&
         !model_leg(m, bet->principal, bet->player, bet->round).settled) {
         reopen(m, round);
     }
@@ -182,8 +188,7 @@ void model_rejoin_leg(struct model *m, struct m_round *round, const struct recor
 
 bool model_follows_win(struct model *m, const struct deed *d)
 {
-    if (!m->level_9 || d->c->type != COMMAND_ROLLBACK || d->subject_seq == 0 ||
-        m->call.type == COMMAND_VOID || m->call.type == COMMAND_ROUND_VOID) {
+    if (!m->level_9 || d->c->type != COMMAND_ROLLBACK || d->subject_seq == 0 || d->actor.len > 0) {
         return false;
     }
     const struct record *bet = &m->records[d->subject_seq - 1];
@@ -200,7 +205,7 @@ bool model_follows_win(struct model *m, const struct deed *d)
             return true;
         }
     }
-    return false;
+    return model_strands_unnamed_win(m, bet);
 }
 
 bool model_unsettle(struct model *m, const struct deed *d)

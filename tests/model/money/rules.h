@@ -21,12 +21,17 @@ void model_follow_funds(struct model *m, struct deed *d);
 /* policies.c */
 /* Changes the level 2 fields: all that `c` sets, or none. */
 enum verdict model_update_policy(struct model *m, const struct command *c, struct policy *p);
+/* The principal's policy as it acts. */
+enum shortfall model_shortfall(struct model *m, struct slice principal);
 bool model_lacks_session(struct model *m, const struct command *c);
 /* Whether the record is a bet that settlement "once" allows no further win or rollback for. */
 bool model_bet_is_final(struct model *m, const struct record *bet);
 /* The policy's result for a win or adjustment. Other commands pass. */
 bool model_above_max_win(struct model *m, const struct command *c, int64_t minor);
 enum verdict model_provider_policy(struct model *m, struct deed *d);
+
+/* privacy.c: whether the provider that sent the command may not learn the funds of r's player. */
+bool model_hides_funds(struct model *m, const struct record *r, bool is_replay);
 
 /* fees.c: planning also sets m->call. The notes are made once all items have been applied. */
 struct m_fees {
@@ -44,6 +49,34 @@ int64_t model_own_stake(struct model *m, const struct record *bet);
 enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record *bet);
 enum verdict model_undo_win(struct model *m, struct deed *d, const struct record *win);
 enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback);
+/* Plans to take the stake of a reversed bet again. The caller marks the bet as standing. */
+enum verdict model_take_stake(struct model *m, struct deed *d, const struct record *bet);
+/* Whether `r` is one of the rollbacks that keep `original` reversed. */
+bool model_keeps_reversed(struct model *m, const struct record *r, const struct record *original);
+
+/* stakes.c. A fate is HOLD_CAUSE_NONE if the stake stands, or if there has been none. */
+enum hold_cause model_fate_of(struct model *m, const struct record *bet);
+/* The bet of the credit's round, from seq `from` on, that level 10 last rejected or reversed; or
+ * NULL. */
+const struct record *model_lost_stake(struct model *m, const struct command *credit, uint64_t from);
+/* For a win or settle that names only its round. */
+enum hold_cause model_fate_of_round(struct model *m, const struct command *credit);
+enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d); /* for a new win */
+/* The stakes of one play, which are among the records from `from` to before `to`. */
+struct m_stakes {
+    uint64_t from, to;
+    unsigned standing, voided, returned;
+    bool has_paid; /* a win or settle stands that names no bet */
+};
+struct m_stakes model_stakes_of_play(struct model *m, const struct record *member);
+/* Whether `r` is a bet above zero in the round and currency of `member`. */
+bool model_is_stake_beside(const struct record *r, const struct record *member);
+/* Whether the void of this bet alone would leave a win without a stake. */
+bool model_has_won(struct model *m, const struct record *bet);
+/* The same for a provider's rollback and a win that names no bet, as far as reports can tell. */
+bool model_strands_unnamed_win(struct model *m, const struct record *bet);
+/* Whether the win of this rejected bet has come first. */
+bool model_rejects_paid_bet(struct model *m, const struct deed *d);
 
 /* netting.c */
 /* The debt that a bet, win or rollback repaid, together with its bonus. */
@@ -71,6 +104,8 @@ bool model_net(struct model *m, struct slice player, bool (*steps)(struct model 
 /* rounds.c */
 /* Whether a win that overtook the bet stood when the bet arrived. */
 bool model_had_early_win(struct model *m, const struct record *bet);
+/* Whether a standing win names this bet, which has no record yet. */
+bool model_is_overtaken(struct model *m, const struct command *bet);
 /* The applied bet of the same player and currency that a win names, or NULL. */
 const struct record *model_named_bet(struct model *m, const struct command *win);
 const struct record *model_bet_of(struct model *m, const struct record *win);

@@ -45,6 +45,9 @@ enum verdict model_undo_win(struct model *m, struct deed *d, const struct record
     if (win->type == COMMAND_SETTLE || m->notes[win->seq - 1].settle_seq != 0) {
         return model_undo_settled(m, d, win);
     }
+    if (win->debit.kind == ACCOUNT_PLAYER) { /* a negative adjustment */
+        return model_move(m, d, d->debit, d->credit, d->asked);
+    }
     if (seq == 0) {
         d->review_minor = -d->asked;
         return model_move(m, d, d->debit, d->credit, d->asked);
@@ -52,8 +55,7 @@ enum verdict model_undo_win(struct model *m, struct deed *d, const struct record
     return model_take_credit(m, d, &m->records[seq - 1], d->asked);
 }
 
-/* Whether `r` is one of the rollbacks that keep `original` reversed. */
-static bool keeps_reversed(struct model *m, const struct record *r, const struct record *original)
+bool model_keeps_reversed(struct model *m, const struct record *r, const struct record *original)
 {
     uint64_t first = transaction_of(m, original)->rolled_by;
 
@@ -79,13 +81,13 @@ static bool undone_at_level_2(struct model *m, const struct record *rollback)
 
 enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback)
 {
-    const struct record *bet = model_record(m, d->c, rollback->original), *refund;
+    const struct record *bet = model_record(m, d->c, rollback->original);
     unsigned standing = 0;
 
     if (model_fee_bars_rollback(m, rollback)) {
         return VERDICT_NOT_REVERSIBLE;
     }
-    if (bet == NULL || !keeps_reversed(m, rollback, bet)) {
+    if (bet == NULL || !model_keeps_reversed(m, rollback, bet)) {
         return VERDICT_APPLIED;
     }
     if (bet->type != COMMAND_BET) { /* a repeated rollback did nothing that could be undone */
@@ -94,12 +96,18 @@ enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct r
     }
     d->marks = transaction_of(m, rollback);
     for (const struct record *r = newest_of(m, bet->player); r != bet; r = older_than(m, r)) {
-        standing += r == rollback || (keeps_reversed(m, r, bet) && !undone_at_level_2(m, r));
+        standing += r == rollback || (model_keeps_reversed(m, r, bet) && !undone_at_level_2(m, r));
     }
     if (standing > 1 || model_round(m, bet->principal, bet->player, bet->round)->voided) {
         return VERDICT_APPLIED;
     }
-    refund = last_movement(m, bet);
+    return model_take_stake(m, d, bet);
+}
+
+enum verdict model_take_stake(struct model *m, struct deed *d, const struct record *bet)
+{
+    const struct record *refund = last_movement(m, bet);
+
     model_reinstate(d, bet);
     model_split_undo(m, d, bet);
     int64_t freed = model_bonus_pays(m, d);

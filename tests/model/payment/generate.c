@@ -1,6 +1,9 @@
 /* Chargebacks, refunds, their reversals, and the ends of a payout. */
 #include "tests/model/generate.h"
 
+#include "statemachine/types/dialect/settings.h"
+#include "tests/model/payment/rules.h"
+
 void generator_chargeback(struct generator *g, struct command *c)
 {
     const struct command *deposit =
@@ -104,4 +107,42 @@ void generator_report_payout(struct generator *g, struct command *c)
         c->paid = generator_percent(g, 30);
         c->check_debt = g->model.level_7 && generator_percent(g, 60);
     }
+}
+
+static void choose_dialect(struct generator *g, struct command *c)
+{
+    struct dialect_change change = {.to.deadline_ms = 1000};
+    struct bytes payload = {0};
+
+    change.to.name = slice_of(generator_percent(g, 70) ? "adyen" : "stripe");
+    dialect_change_encode(&change, &payload);
+    c->type = COMMAND_PRINCIPAL_UPDATE;
+    c->role = ROLE_GATEWAY;
+    c->name = generator_gateway(g);
+    c->payload = generator_bytes(g, payload.base, payload.len);
+    bytes_release(&payload);
+}
+
+void generator_appeal(struct generator *g, struct command *c)
+{
+    struct model *m = &g->model;
+
+    for (uint64_t seq = m->seq; seq > 0; seq--) {
+        const struct record *r = &m->records[seq - 1];
+
+        if (r->type == COMMAND_CHARGEBACK && r->id.len < SHORT_ID_MAX - strlen(":second") &&
+            *model_has_outcome(m, r->gateway, r->id) &&
+            model_principal(m, r->gateway)->dialect.len > 0 && generator_percent(g, 50)) {
+            c->id = generator_text(g, "%.*s:%s", (int)r->id.len, r->id.base,
+                                   generator_percent(g, 50) ? "second" : "2");
+            c->principal = generator_reporter(g, r->gateway);
+            c->gateway = r->gateway;
+            c->original = generator_bytes(g, r->original.base, r->original.len);
+            c->player = r->player;
+            c->currency = r->currency;
+            c->amount = (struct decimal){1, r->scale};
+            return;
+        }
+    }
+    choose_dialect(g, c);
 }

@@ -1,4 +1,5 @@
 /* Shared payment ids, chargebacks, refunds and their reversal. */
+#include "statemachine/types/dialect/foreign_id.h"
 #include "tests/model/dialect/rules.h"
 #include "tests/model/reopening/rules.h"
 #include "tests/model/money/rules.h"
@@ -58,7 +59,7 @@ static struct m_transaction *find_payment(struct model *m, const struct command 
         (!same_player || is_players(c, model_evidence(m, found)))) {
         return found;
     }
-    uint64_t alias = m->has_decided_phase ? *model_alias(m, c, id) : 0;
+    uint64_t alias = *model_alias(m, c, id);
     const struct record *first = alias == 0 ? NULL : &m->records[alias - 1];
 
     if (matches(m, c, first) && is_players(c, first)) {
@@ -124,6 +125,119 @@ const struct m_transaction *model_rebooked(struct model *m, const struct command
     return t;
 }
 
+/* Whether `c` and the other side's `charge` each take back their own report of one deposit, which
+ * a level below 10 has credited to both. */
+static bool was_credited_twice(struct model *m, const struct command *c,
+                               const struct record *charge)
+{
+    const struct m_transaction *own = model_payment(m, c, c->original, true);
+
+    if (own == NULL || !slice_equal(c->original, charge->original)) {
+        return false;
+    }
+    const struct record *a = model_evidence(m, own);
+    const struct record *b = &m->records[m->notes[charge->seq - 1].deposit_seq - 1];
+
+    return a != b && a->verdict == VERDICT_APPLIED && !own->is_paired &&
+           !transaction_of(m, b)->is_paired &&
+           (slice_equal(a->principal, c->gateway) || slice_equal(b->principal, c->gateway));
+}
+
+/* The other side's report under the command's id, or NULL. */
+static struct m_transaction *counterpart(struct model *m, const struct command *c)
+{
+    struct m_transaction *t = slice_equal(c->principal, c->gateway)
+                                  ? find_payment(m, c, c->id, true, true)
+                                  : model_transaction(m, c->gateway, c->player, c->id);
+    const struct record *r = t != NULL && t->seq != 0 ? &m->records[t->seq - 1] : NULL;
+
+    if (model_principal(m, c->gateway)->role != ROLE_GATEWAY || !matches(m, c, r) ||
+        !is_players(c, r) || r->type != c->type || r->verdict != VERDICT_APPLIED || t->is_paired) {
+        return NULL;
+    }
+    return takes_back_deposit(c->type) && was_credited_twice(m, c, r) ? NULL : t;
+}
+
+/* The gateway's entry that a platform's deposit meets if that payment was set aside; or NULL. */
+static const struct m_transaction *set_aside(struct model *m, const struct command *c)
+{
+    const struct table_key key = table_key2(c->gateway, c->id);
+    const struct unallocated *payment = table_at(&m->unallocated, &key);
+
+    if (c->type != COMMAND_DEPOSIT || slice_equal(c->principal, c->gateway) || payment->seq == 0) {
+        return NULL;
+    }
+    const bool is_assigned = payment->deposit.len > 0 && slice_equal(payment->player, c->player);
+    const struct m_transaction *t =
+        model_transaction(m, c->gateway, slice_of(""), is_assigned ? payment->deposit : c->id);
+
+    return t->seq != 0 && (is_assigned || payment->player.len == 0) ? t : NULL;
+}
+
+struct m_transaction *model_aliased(struct model *m, const struct command *c)
+{
+    const uint64_t seq = m->level_10 ? *model_alias(m, c, c->id) : 0;
+
+    return seq == 0 ? NULL : transaction_of(m, &m->records[seq - 1]);
+}
+
+const struct record *model_platform_report(struct model *m, struct slice gateway, struct slice id,
+                                           struct slice player)
+{
+    const struct record *found = NULL;
+
+    for (size_t i = 0; i < m->principals.n; i++) {
+        const struct m_principal *p = m->principals.list[i]->object;
+        const struct record *r =
+            p->role == ROLE_PLATFORM
+                ? model_evidence(
+                      m, model_transaction(m, table_part(m->principals.list[i], 0), player, id))
+                : NULL;
+
+        if (r == NULL || !slice_equal(r->gateway, gateway) ||
+            (player.len > 0 && !slice_equal(r->player, player))) {
+            continue;
+        }
+        if (found != NULL && !slice_equal(found->player, r->player)) {
+            return NULL;
+        }
+        found = found == NULL || r->seq < found->seq ? r : found;
+    }
+    return found != NULL && found->type == COMMAND_DEPOSIT && found->verdict == VERDICT_APPLIED
+               ? found
+               : NULL;
+}
+
+bool model_pair(struct model *m, const struct command *c, struct outcome *o)
+{
+    struct m_transaction *first = counterpart(m, c);
+
+    if (first == NULL) {
+        const struct m_transaction *other = set_aside(m, c);
+
+        if (other != NULL && slice_equal(m->records[other->seq - 1].id, c->id)) {
+            model_again(m, other, c, o);
+        } else if (other != NULL) {
+            o->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
+            o->conflicts = CONFLICT_TYPE;
+        }
+        return other != NULL;
+    }
+    uint64_t *alias = model_alias(m, c, c->id);
+    const uint64_t alias_before = *alias;
+
+    model_touch(m, alias, sizeof *alias);
+    *alias = first->seq;
+    model_again(m, first, c, o);
+    if (o->conflicts != 0) {
+        *alias = alias_before;
+    } else {
+        model_touch(m, first, sizeof *first);
+        first->is_paired = m->call.pairs = true;
+    }
+    return true;
+}
+
 int64_t model_taken_from(struct model *m, uint64_t deposit_seq)
 {
     int64_t taken = 0;
@@ -140,6 +254,12 @@ int64_t model_taken_from(struct model *m, uint64_t deposit_seq)
 
 bool model_has_rebooked(struct model *m, const struct unallocated *payment, struct slice player)
 {
+    if (m->level_10) {
+        const struct record *report =
+            model_platform_report(m, payment->gateway, payment->id, player);
+
+        return report != NULL && model_taken_from(m, report->seq) < report->amount_minor;
+    }
     const struct command c = {COMMAND_DEPOSIT, .principal = payment->gateway, .player = player,
                               .gateway = payment->gateway};
     const struct m_transaction *t = find_payment(m, &c, payment->id, true, true);
@@ -210,12 +330,19 @@ static bool is_overtaken(struct model *m, const struct command *c)
     return t->seq != 0 && m->records[t->seq - 1].type == COMMAND_UNALLOCATED;
 }
 
-/* A deposit whose dispute the gateway has decided takes further ones only as DISPUTE:NUMBER. */
+/* A deposit whose dispute the gateway has decided takes further ones only as DISPUTE:NUMBER,
+ * or from level 10 as DISPUTE:second if that gateway is Adyen. */
 static bool is_misnamed_appeal(struct model *m, const struct command *c)
 {
     if (m->call.type != COMMAND_CHARGEBACK ||
         !*model_has_outcome(m, c->gateway, model_derived_id(m, c->original, "disputed"))) {
         return false;
+    }
+    if (m->level_10 && slice_is(model_principal(m, c->gateway)->dialect, "adyen")) {
+        struct slice dispute = c->id;
+
+        return !foreign_id_strip(&dispute, slice_of("second")) ||
+               !*model_has_outcome(m, c->gateway, dispute);
     }
     for (size_t i = 1; i < c->id.len; i++) {
         struct slice rest = {c->id.base + i + 1, c->id.len - i - 1};
@@ -225,6 +352,21 @@ static bool is_misnamed_appeal(struct model *m, const struct command *c)
         }
     }
     return true;
+}
+
+/* What the standing refunds of the deposit have asked for. */
+static wide_sum refunded(struct model *m, const struct record *deposit)
+{
+    wide_sum minor = 0;
+
+    for (const struct record *r = newest_of(m, deposit->player); r != deposit;
+         r = older_than(m, r)) {
+        if (r->type == COMMAND_REFUND && r->verdict == VERDICT_APPLIED &&
+            m->notes[r->seq - 1].deposit_seq == deposit->seq) {
+            minor += r->requested_minor - model_returned(m, r);
+        }
+    }
+    return minor;
 }
 
 enum verdict model_decide_chargeback(struct model *m, struct deed *d)
@@ -257,6 +399,11 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     }
     /* A payment event reports money that has moved already. */
     most = m->call.type == COMMAND_PAYMENT ? INT64_MAX : deposit->amount_minor;
+    if (m->level_10 && c->type == COMMAND_CHARGEBACK && command_has_amount(c)) {
+        const wide_sum raised = most + refunded(m, deposit);
+
+        most = raised < INT64_MAX ? (int64_t)raised : INT64_MAX;
+    }
     return d->asked == 0 || d->asked > most - taken ? VERDICT_EXCEEDS_DEPOSIT
                                                     : model_take_or_owe(m, d, d->credit);
 }

@@ -14,8 +14,18 @@ struct m_transaction *model_payment(struct model *m, const struct command *c, st
 /* After a restore: the same payment as another principal has booked it, or else `own`. */
 const struct m_transaction *model_rebooked(struct model *m, const struct command *c,
                                            const struct m_transaction *own);
-/* After a restore: whether the player still has an open payment by a platform's report. */
+/* Level 10: another sender's payment that the command's id stands for, or NULL. */
+struct m_transaction *model_aliased(struct model *m, const struct command *c);
+/* The deposit that platforms have reported under the id, or NULL. Without `player`, it is NULL if
+ * they name several. */
+const struct record *model_platform_report(struct model *m, struct slice gateway, struct slice id,
+                                           struct slice player);
+/* After a restore, or from level 10: whether the player still has an open payment by a platform's
+ * report. */
 bool model_has_rebooked(struct model *m, const struct unallocated *payment, struct slice player);
+/* Level 10, for a payment whose sender has not used its id: true if the gateway and a platform have
+ * now both reported it. *o is then the first answer, or a conflict. */
+bool model_pair(struct model *m, const struct command *c, struct outcome *o);
 /* What QUERY_TRANSACTION finds; never NULL. */
 const struct m_transaction *model_lookup(struct model *m, const struct query *q);
 /* For a deed whose id has no record yet. */

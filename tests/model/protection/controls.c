@@ -2,6 +2,7 @@
 #include <time.h>
 
 #include "statemachine/types/zone_rules.h"
+#include "tests/model/dialect/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/protection/rules.h"
 #include "tests/model/staff/rules.h"
@@ -68,6 +69,41 @@ static void end_sessions(struct model *m, struct slice player)
     }
 }
 
+/* Whether the update is a closing after which the account has its records. */
+static bool keeps_records(struct model *m, const struct command *c)
+{
+    const struct m_player *p = model_player(m, c->player);
+    const bool is_plain = c->status == PLAYER_CLOSED && !(c->sets & SET_ERASE);
+
+    return (c->sets & SET_KEEP_RECORDS) ||
+           (m->level_10 && is_plain && (!p->closed || p->records_kept));
+}
+
+/* The metadata after an update that sets some. False if that does not fit. */
+static bool next_metadata(struct model *m, const struct command *c, struct metadata_builder *next)
+{
+    struct slice all[] = {c->metadata, model_player(m, c->player)->metadata}, key, value;
+    const unsigned n = m->level_10 && c->metadata.len > 0 ? 2 : 1;
+    struct slice keys[2 * METADATA_PAIRS_MAX];
+    unsigned n_keys = 0;
+
+    next->len = 0;
+    for (unsigned i = 0; i < n; i++) {
+        while (metadata_next(&all[i], &key, &value)) {
+            bool is_left_out = m->level_10 && i == 0 && value.len == 0;
+
+            for (unsigned k = 0; k < n_keys; k++) {
+                is_left_out |= slice_equal(keys[k], key);
+            }
+            keys[n_keys++] = key;
+            if (!is_left_out && metadata_add(next, key, value) != 0) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 enum verdict model_check_controls(struct model *m, const struct command *c)
 {
     bool closed = model_player(m, c->player)->closed;
@@ -90,7 +126,7 @@ enum verdict model_check_controls(struct model *m, const struct command *c)
         return VERDICT_PLAYER_CLOSED;
     }
     const bool kept = model_player(m, c->player)->records_kept;
-    const bool keeps = (c->sets & SET_KEEP_RECORDS) != 0;
+    const bool keeps = keeps_records(m, c);
     const bool erases = c->status == PLAYER_CLOSED && !keeps;
 
     if ((c->sets & SET_METADATA) && (keeps || (kept && !reopens && !erases))) {
@@ -102,12 +138,18 @@ enum verdict model_check_controls(struct model *m, const struct command *c)
     if (erases && kept && !(c->sets & SET_ERASE)) {
         return VERDICT_RECORDS_KEPT;
     }
-    for (size_t i = 0; erases && (!closed || kept) && i < m->currencies.n; i++) {
+    const bool must_be_square =
+        erases ? !closed || kept : keeps && !closed && !(c->sets & SET_KEEP_RECORDS);
+
+    for (size_t i = 0; must_be_square && i < m->currencies.n; i++) {
         struct slice currency = table_part(m->currencies.list[i], 0);
 
         if (!model_is_square(m, c->player, currency)) {
             return VERDICT_BALANCE_NOT_ZERO;
         }
+    }
+    if ((c->sets & SET_METADATA) && !next_metadata(m, c, &(struct metadata_builder){0})) {
+        return VERDICT_METADATA_FULL;
     }
     for (unsigned i = 0; i < c->n_currencies; i++) {
         if (!model_currency(m, c->currencies[i])->exists) {
@@ -127,7 +169,12 @@ void model_set_controls(struct model *m, const struct command *c)
         p->locked_by_compliance =
             c->withdrawals_locked && (p->locked_by_compliance || model_has_compliance(m, c));
     }
-    p->metadata = c->sets & SET_METADATA ? c->metadata : p->metadata;
+    if (c->sets & SET_METADATA) {
+        struct metadata_builder next;
+
+        next_metadata(m, c, &next);
+        p->metadata = model_keep_text(m, metadata_packed(&next));
+    }
     if (c->sets & SET_CURRENCIES) {
         p->n_currencies = c->n_currencies;
         memcpy(p->currencies, c->currencies, c->n_currencies * sizeof *c->currencies);
@@ -140,8 +187,8 @@ void model_set_controls(struct model *m, const struct command *c)
         p->zone_rules = c->zone_rules;
     }
     if (c->status == PLAYER_CLOSED) {
+        p->records_kept = keeps_records(m, c);
         p->closed = true;
-        p->records_kept = (c->sets & SET_KEEP_RECORDS) != 0;
         p->password_hash = slice_of("");
         if (!p->records_kept) {
             p->metadata = slice_of("");

@@ -209,7 +209,8 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
         c->type == COMMAND_SETTLE_FINAL || verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
         verdict == VERDICT_ALREADY_EXISTS || verdict == VERDICT_BAD_AMOUNT ||
         verdict == VERDICT_STALE || verdict == VERDICT_PLAYER_CHANGED ||
-        verdict == VERDICT_SETTLE_STANDS || c->type == COMMAND_SETTLE_FINAL ||
+        verdict == VERDICT_SETTLE_STANDS || verdict == VERDICT_BET_HAS_RESULT ||
+        verdict == VERDICT_WHICH_WIN ||
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }

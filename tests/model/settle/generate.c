@@ -130,5 +130,7 @@ void generator_release_missing_win(struct generator *g, struct command *c)
         if (generator_percent(g, 70)) {
             aim_at_held_win(g, c);
         }
+        c->another_win = g->model.level_9 && !c->missing_win && generator_percent(g, 35);
+        c->without_stake = g->model.level_9 && generator_percent(g, 15);
     }
 }

@@ -348,6 +348,10 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
     if (model_standing_settle(m, c, c->round) != NULL) {
         return VERDICT_SETTLE_STANDS;
     }
+    if (m->level_10 && c->bet.len == 0 && !m->call.has_waiver &&
+        model_fate_of_round(m, d->c) != HOLD_CAUSE_NONE) {
+        return VERDICT_INVALID_BET;
+    }
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
         if (r->verdict == VERDICT_APPLIED && slice_equal(r->principal, c->provider) &&
             slice_equal(r->round, c->round)) {
@@ -479,6 +483,16 @@ enum verdict model_replace(struct model *m, struct deed *d)
                                       model_is_beside_settle(m, c, d->settle_seq)
                                 : note_doubts(m, d));
 
+    if (in_doubt) {
+        d->cause = model_corrects_void(m, c) ? HOLD_CAUSE_CORRECTS_VOID : HOLD_CAUSE_SETTLE;
+    }
+    /* An unknown bet matters only to a bonus. */
+    if (d->asked > d->prepaid_minor && d->stake_fate != HOLD_CAUSE_NONE &&
+        (d->stake_fate != HOLD_CAUSE_BET_UNKNOWN ||
+         model_live_bonus(m, c->player, c->currency) != 0)) {
+        in_doubt = true;
+        d->cause = d->stake_fate;
+    }
     d->withheld = in_doubt || replaced > 0;
     d->review_minor = in_doubt ? d->asked : d->review_minor;
     if (!follows) {
@@ -545,12 +559,12 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
                                      (original->held ? model_repaid_by(m, original) : 0);
     enum verdict verdict = model_move(m, d, d->credit, d->debit, restored);
 
-    if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP && !voids) {
+    if (model_shortfall(m, settle->principal) == SHORTFALL_CLAMP && !voids) {
         int64_t to_hold = model_owed_of(m, settle, original) - model_owed_of(m, settle, NULL);
 
         to_hold = smaller(to_hold, owed - own_repaid);
         repaid = to_hold > 0 && to_hold > repaid ? to_hold : repaid;
-    } else if (model_principal(m, settle->principal)->policy.shortfall == SHORTFALL_CLAMP) {
+    } else if (model_shortfall(m, settle->principal) == SHORTFALL_CLAMP) {
         repaid = owed;
     }
     repaid += own_repaid;

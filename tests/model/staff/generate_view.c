@@ -27,7 +27,9 @@ void generator_closing(struct generator *g, struct command *c)
         {SET_STATUS, PLAYER_ACTIVE},
         {SET_METADATA, PLAYER_ACTIVE},
     };
-    const unsigned i = chance_below(&g->chance, sizeof updates / sizeof *updates);
+    /* The first three close the account. */
+    const unsigned i =
+        chance_below(&g->chance, generator_percent(g, 30) ? 3 : sizeof updates / sizeof *updates);
 
     command_init(c);
     c->type = COMMAND_PLAYER_UPDATE;
@@ -45,4 +47,18 @@ void generator_closing(struct generator *g, struct command *c)
     } else if (c->status == PLAYER_SELF_EXCLUDED) {
         c->until_ms = g->time_ms + 1000ULL * chance_below(&g->chance, 100000);
     }
+}
+
+void generator_metadata(struct generator *g, struct command *c)
+{
+    struct metadata_builder pairs = {.len = 0};
+
+    for (unsigned n = chance_below(&g->chance, 9); n > 0; n--) {
+        const struct slice key = generator_text(g, "k%u", chance_below(&g->chance, 20));
+
+        metadata_add(&pairs, key, slice_of(generator_percent(g, 10) ? "" : n % 2 ? "a" : "b"));
+    }
+    c->player = generator_player(g);
+    c->sets = SET_METADATA;
+    c->metadata = generator_bytes(g, pairs.packed, pairs.len);
 }

@@ -87,7 +87,6 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
     const struct outcome blank = {.at_ms = m->clock_ms};
     const struct m_context call = m->call;
     const struct m_mark mark = model_try(m);
-    const uint64_t n_approvals = m->approvals.n;
     struct m_preview p = {.n = 0};
 
     for (uint64_t number = 1; number <= m->approvals.n; number++) {
@@ -96,7 +95,7 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
     m->call.previews = true;
     decide(m, c, out);
     const bool waits = out->outcome.verdict == VERDICT_PENDING;
-    const bool is_retry = waits && m->approvals.n == n_approvals;
+    const bool is_retry = waits && out->outcome.payload.len > 0; /* the id of its approval */
 
     if (waits) {
         struct command approved;

@@ -38,15 +38,24 @@ static enum verdict guard_of(struct model *m, const struct command *c,
                                         : VERDICT_STALE;
 }
 
+static bool is_voidable(struct model *m, const struct record *r)
+{
+    if (r->type != COMMAND_ADJUST) {
+        return model_stands(m, r);
+    }
+    return m->level_10 ? r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0
+                       : model_win_is_held(m, r);
+}
+
 static void void_one(struct model *m, const struct command *c, const struct record *original,
                      struct outcome *o)
 {
     struct command full;
     struct deed d = model_follow_up(c, original, model_end(m, original, "void"), &full);
-    bool can_void = original->type == COMMAND_ADJUST ? model_win_is_held(m, original)
-                                                     : model_stands(m, original);
+    const bool can_void = is_voidable(m, original);
+    const bool is_retaken = d.own->seq != 0 && original->type == COMMAND_BET && can_void;
 
-    if (d.own->seq != 0) {
+    if (d.own->seq != 0 && !is_retaken) {
         model_first_answer(m, d.own, c->origin, o);
         return;
     }
@@ -55,6 +64,15 @@ static void void_one(struct model *m, const struct command *c, const struct reco
         if (o->verdict != VERDICT_APPLIED) {
             return;
         }
+    }
+    if (m->level_10 && can_void && c->type == COMMAND_VOID && original->type == COMMAND_BET &&
+        model_has_won(m, original)) {
+        o->verdict = VERDICT_BET_HAS_RESULT;
+        return;
+    }
+    if (is_retaken) {
+        model_move_stake(m, c, original->seq, o);
+        return;
     }
     full.type = COMMAND_ROLLBACK;
     d.debit = original->credit;
@@ -68,26 +86,67 @@ static void void_one(struct model *m, const struct command *c, const struct reco
     }
 }
 
-/* The first half of releasing the missing win. What the player lacks is lent. */
-static enum verdict void_settle(struct model *m, const struct command *c, const struct record *win,
-                                const struct record *settle)
+/* A step in the release of the missing win. What the player lacks is lent. */
+static enum verdict void_settle(struct model *m, const struct command *c, uint64_t settle_seq)
 {
     struct policy *policy = &model_principal(m, c->provider)->policy;
     const enum shortfall shortfall = policy->shortfall;
     struct outcome o = {.verdict = VERDICT_APPLIED};
     struct command undo;
 
-    if (c->if_seq != 0) {
-        o.verdict = guard_of(m, c, win);
-    }
-    if (o.verdict == VERDICT_APPLIED) {
-        memcpy(&undo, c, offsetof(struct command, currencies));
-        undo.reason = c->reason.len > 0 ? c->reason : slice_of("The missing win has arrived.");
-        policy->shortfall = SHORTFALL_DEBT;
-        void_one(m, &undo, settle, &o);
-        policy->shortfall = shortfall;
-    }
+    memcpy(&undo, c, offsetof(struct command, currencies));
+    undo.reason = c->reason.len > 0 ? c->reason : slice_of("The missing win has arrived.");
+    policy->shortfall = SHORTFALL_DEBT;
+    void_one(m, &undo, &m->records[settle_seq - 1], &o);
+    policy->shortfall = shortfall;
     return o.verdict;
+}
+
+/* `voided` is the seq of the settle that the win replaces, or 0. */
+static void pay_out(struct model *m, const struct command *c, uint64_t seq, uint64_t voided,
+                    const char *category, struct outcome *o)
+{
+    const struct record *win = &m->records[seq - 1];
+    struct command full;
+    struct deed d = model_follow_up(c, win, model_end(m, win, "release"), &full);
+
+    full.category = slice_of(category);
+    d.subject_seq = seq;
+    d.asked = model_under_review(m, win);
+    d.review_minor = -d.asked;
+    model_split_release(m, &d, win, voided != 0 ? &m->records[voided - 1] : NULL);
+    model_write_down(m, &d, VERDICT_APPLIED, o);
+}
+
+/* The retakes, the void of the settle and the release: all or nothing. */
+static void release_in_steps(struct model *m, const struct command *c, uint64_t seq,
+                             uint64_t voided, const char *category, struct outcome *o)
+{
+    const struct m_mark mark = model_try(m);
+    bool is_stakeless = false;
+
+    o->verdict = m->level_10 ? model_restore_stake(m, c, seq, &is_stakeless) : VERDICT_APPLIED;
+    const bool has_retake = m->seq > mark.seq;
+
+    if (o->verdict == VERDICT_APPLIED && voided != 0) {
+        o->verdict = void_settle(m, c, voided);
+    }
+    if (o->verdict != VERDICT_APPLIED) {
+        model_undo(m, mark);
+        return;
+    }
+    pay_out(m, c, seq, voided, category, o);
+    m->notes[m->seq - 1].lacks_stake = is_stakeless;
+    m->notes[m->seq - 1].has_retake = has_retake;
+    model_keep(m);
+}
+
+static bool contradicts(const struct model *m, const struct command *c, uint64_t release_seq)
+{
+    const bool was_missing = slice_is(m->records[release_seq - 1].category, "missing_win");
+
+    return (c->missing_win && !was_missing) || (c->another_win && was_missing) ||
+           (c->without_stake && m->notes[release_seq - 1].has_retake);
 }
 
 static void release(struct model *m, const struct command *c, uint64_t seq, struct outcome *o)
@@ -95,11 +154,8 @@ static void release(struct model *m, const struct command *c, uint64_t seq, stru
     const struct record *win = &m->records[seq - 1], *settle = model_settle_beside(m, win);
     const struct m_transaction *own = &model_end(m, win, "release")->transaction;
     const bool is_another = settle != NULL && m->notes[seq - 1].settle_seq != settle->seq;
-    const uint64_t voided = c->missing_win && settle != NULL ? settle->seq : 0;
-    struct command full;
 
-    if (own->seq != 0 && c->missing_win &&
-        !slice_is(m->records[own->seq - 1].category, "missing_win")) {
+    if (own->seq != 0 && contradicts(m, c, own->seq)) {
         o->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
         o->conflicts = CONFLICT_CATEGORY;
     } else if (own->seq != 0) {
@@ -108,17 +164,15 @@ static void release(struct model *m, const struct command *c, uint64_t seq, stru
         o->verdict = VERDICT_NO_SETTLE;
     } else if (model_under_review(m, win) == 0) {
         o->verdict = VERDICT_WIN_NOT_HELD;
-    } else if (!c->missing_win ||
-               (o->verdict = void_settle(m, c, win, settle)) == VERDICT_APPLIED) {
-        win = &m->records[seq - 1]; /* the records may have moved */
-        struct deed d = model_follow_up(c, win, model_end(m, win, "release"), &full);
-
-        full.category = slice_of(c->missing_win ? "missing_win" : is_another ? "another_win" : "");
-        d.subject_seq = win->seq;
-        d.asked = model_under_review(m, win);
-        d.review_minor = -d.asked;
-        model_split_release(m, &d, win, voided != 0 ? &m->records[voided - 1] : NULL);
-        model_write_down(m, &d, VERDICT_APPLIED, o);
+    } else if (c->missing_win) {
+        o->verdict = c->if_seq != 0 ? guard_of(m, c, win) : VERDICT_APPLIED;
+        if (o->verdict == VERDICT_APPLIED) {
+            release_in_steps(m, c, seq, settle->seq, "missing_win", o);
+        }
+    } else if (m->level_10 && is_another && !c->another_win) {
+        o->verdict = VERDICT_WHICH_WIN;
+    } else {
+        release_in_steps(m, c, seq, 0, is_another ? "another_win" : "", o);
     }
 }
 
@@ -127,9 +181,10 @@ void model_try_release(struct model *m, const struct record *win)
     const struct command c = {COMMAND_WIN_RELEASE, .principal = win->principal,
                               .provider = win->principal, .player = win->player,
                               .original = win->id};
-    struct outcome o = {.verdict = VERDICT_APPLIED};
 
-    release(m, &c, win->seq, &o);
+    if (model_under_review(m, win) > 0) {
+        pay_out(m, &c, win->seq, 0, "", &(struct outcome){0});
+    }
 }
 
 void model_review(struct model *m, const struct command *c, struct outcome *o)
@@ -163,19 +218,42 @@ static bool is_in_round(const struct record *r, const struct command *c)
            slice_equal(record_provider(r), c->provider);
 }
 
-/* Bets first: the returned stakes help to pay the wins back. */
+/* Whether the record is a fee, and the request that took it has a standing win in the round. */
+static bool is_fee_of_win(struct model *m, const struct round_void *v, const struct record *fee)
+{
+    if (!m->level_10 || fee->type != COMMAND_ADJUST || fee->debit.kind != ACCOUNT_PLAYER) {
+        return false;
+    }
+    for (size_t i = 0; i < v->n; i++) {
+        const struct record *r = &m->records[v->seqs[i] - 1];
+
+        if (r->type == COMMAND_WIN && model_stands(m, r) &&
+            m->notes[r->seq - 1].call_seq == m->notes[fee->seq - 1].call_seq) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Bets and fees first: what they return helps to pay the wins back. */
 static bool void_each(struct model *m, void *context)
 {
+    enum { BETS, FEES, WINS };
     struct round_void *v = context;
 
     v->last.verdict = VERDICT_APPLIED;
-    for (size_t i = 0; i < 2 * v->n && v->last.verdict == VERDICT_APPLIED; i++) {
-        size_t of_wins = v->had_settle ? 2 * v->n - 1 - i : i - v->n;
-        const struct record *r = &m->records[v->seqs[i < v->n ? i : of_wins] - 1];
-        bool is_win = r->type == COMMAND_WIN || r->type == COMMAND_SETTLE;
+    for (unsigned turn = BETS; turn <= WINS; turn++) {
+        for (size_t i = 0; i < v->n && v->last.verdict == VERDICT_APPLIED; i++) {
+            const size_t at = turn == WINS && v->had_settle ? v->n - 1 - i : i;
+            const struct record *r = &m->records[v->seqs[at] - 1];
+            const bool is_due = turn == BETS ? r->type == COMMAND_BET
+                                : turn == FEES
+                                    ? is_fee_of_win(m, v, r)
+                                    : r->type == COMMAND_WIN || r->type == COMMAND_SETTLE;
 
-        if ((i < v->n ? r->type == COMMAND_BET : is_win) && model_stands(m, r)) {
-            void_one(m, v->c, r, &v->last);
+            if (is_due && is_voidable(m, r)) {
+                void_one(m, v->c, r, &v->last);
+            }
         }
     }
     return v->last.verdict == VERDICT_APPLIED;

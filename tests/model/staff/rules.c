@@ -251,7 +251,8 @@ static unsigned conflicts(const struct command *a, const struct command *b)
         {slice_equal(a->bet, b->bet), CONFLICT_BET},
         {slice_equal(a->original, b->original), CONFLICT_ORIGINAL},
         {slice_equal(a->gateway, b->gateway), CONFLICT_GATEWAY},
-        {slice_equal(a->category, b->category) && a->missing_win == b->missing_win,
+        {slice_equal(a->category, b->category) && a->missing_win == b->missing_win &&
+             a->another_win == b->another_win && a->without_stake == b->without_stake,
          CONFLICT_CATEGORY},
         {a->expires_s == b->expires_s && a->no_expiry == b->no_expiry, CONFLICT_EXPIRES_S},
         {same_terms(a, b), CONFLICT_TERMS},

@@ -70,6 +70,14 @@ enum verdict model_void_round(struct model *m, const struct command *c);
 /* For the approved void of a win: stale if anything but play has followed `seen` in its round. */
 enum verdict model_guard_of_play(struct model *m, const struct record *win, uint64_t seen);
 
+/* retake.c */
+/* As a step of `c`: takes the stake of a voided bet again, or voids one that was so taken. */
+enum verdict model_move_stake(struct model *m, const struct command *c, uint64_t bet_seq,
+                              struct outcome *o);
+/* Before a release: takes the win's voided stakes again, or says that the win stays without any. */
+enum verdict model_restore_stake(struct model *m, const struct command *c, uint64_t win_seq,
+                                 bool *is_stakeless);
+
 /* rights.c */
 /* Whether the sender's key has the scope compliance, and whether it lacks it among its scopes. */
 bool model_has_compliance(struct model *m, const struct command *c);

@@ -1,0 +1,115 @@
+/* Level 10: a release takes a voided stake again, and a later void gives that stake back. */
+#include "tests/model/dialect/rules.h"
+#include "tests/model/money/rules.h"
+#include "tests/model/staff/rules.h"
+
+enum verdict model_move_stake(struct model *m, const struct command *c, uint64_t bet_seq,
+                              struct outcome *o)
+{
+    const struct record bet = m->records[bet_seq - 1];
+    const bool retakes = !model_stands(m, &bet);
+    const char *category = retakes ? "retake" : "void_again";
+    const struct command step = {.type = COMMAND_ROLLBACK,
+                                 .origin = c->origin,
+                                 .principal = bet.principal,
+                                 .id = model_numbered_id(m, bet.id, category),
+                                 .player = bet.player,
+                                 .currency = bet.currency,
+                                 .original = bet.id,
+                                 .key = c->key,
+                                 .reason = c->reason,
+                                 .category = slice_of(category)};
+    struct deed d = {.c = &step,
+                     .own = model_transaction(m, bet.principal, bet.player, step.id),
+                     .currency = bet.currency,
+                     .scale = bet.scale,
+                     .asked = bet.amount_minor,
+                     .debit = bet.credit,
+                     .credit = bet.debit,
+                     .marks = retakes ? NULL : transaction_of(m, &bet),
+                     .round = bet.round,
+                     .game = bet.game,
+                     .actor = c->principal};
+    struct policy *policy = &model_principal(m, bet.principal)->policy;
+    const enum shortfall shortfall = policy->shortfall;
+
+    policy->shortfall = retakes ? SHORTFALL_DEBT : shortfall;
+    o->verdict = retakes ? model_take_stake(m, &d, &m->records[bet_seq - 1])
+                         : model_reverse(m, &d, &m->records[bet_seq - 1]);
+    policy->shortfall = shortfall;
+    if (o->verdict != VERDICT_APPLIED) {
+        model_decline(m, &d, o->verdict, o);
+        return o->verdict;
+    }
+    if (retakes) {
+        model_touch(m, transaction_of(m, &bet), sizeof(struct m_transaction));
+        transaction_of(m, &bet)->rolled_by = 0;
+    }
+    model_write_down(m, &d, VERDICT_APPLIED, o);
+    return VERDICT_APPLIED;
+}
+
+/* For a win that names only its round. */
+static bool was_held_for_stake(struct model *m, const struct record *win)
+{
+    const enum hold_cause cause = m->notes[win->seq - 1].cause;
+    const struct command names = {.principal = win->principal,
+                                  .player = win->player,
+                                  .currency = win->currency,
+                                  .round = win->round};
+
+    if (cause == HOLD_CAUSE_ROUND_VOIDED) {
+        return model_lost_stake(m, &names, 0) != NULL;
+    }
+    return cause == HOLD_CAUSE_STAKE_VOIDED || cause == HOLD_CAUSE_STAKE_RETURNED ||
+           cause == HOLD_CAUSE_BET_REJECTED;
+}
+
+/* Whether the win lacks its stake. *voided gets the bounds of the bets that may be taken again. */
+static bool lacks_stake(struct model *m, const struct record *win, struct m_stakes *voided)
+{
+    const struct m_note *note = &m->notes[win->seq - 1];
+    const struct record *bet = model_bet_of(m, win);
+
+    if (win->bet.len == 0) {
+        if (win->round.len == 0 || win->win_kind == WIN_PROMO) {
+            return false;
+        }
+        *voided = model_stakes_of_play(m, win);
+        return voided->standing == 0 &&
+               (voided->voided + voided->returned > 0 || was_held_for_stake(m, win));
+    }
+    if (bet == NULL || model_stands(m, bet)) {
+        return bet == NULL;
+    }
+    if (note->is_for_round && win->round.len > 0) {
+        *voided = model_stakes_of_play(m, win);
+    }
+    if (voided->voided == 0 && model_fate_of(m, bet) == HOLD_CAUSE_STAKE_VOIDED) {
+        *voided = (struct m_stakes){bet->seq, bet->seq + 1, .voided = 1};
+    }
+    return true;
+}
+
+enum verdict model_restore_stake(struct model *m, const struct command *c, uint64_t win_seq,
+                                 bool *is_stakeless)
+{
+    const struct record win = m->records[win_seq - 1];
+    struct m_stakes play = {0};
+    enum verdict verdict = VERDICT_APPLIED;
+
+    *is_stakeless = win.type != COMMAND_ADJUST && lacks_stake(m, &m->records[win_seq - 1], &play);
+    if (!*is_stakeless || play.voided == 0 || c->without_stake || win.win_kind == WIN_PROMO) {
+        return VERDICT_APPLIED;
+    }
+    *is_stakeless = false;
+    for (uint64_t seq = play.from; seq < play.to && verdict == VERDICT_APPLIED; seq++) {
+        const struct record *r = &m->records[seq - 1];
+
+        if ((play.to == play.from + 1 || model_is_stake_beside(r, &win)) &&
+            model_fate_of(m, r) == HOLD_CAUSE_STAKE_VOIDED) {
+            verdict = model_move_stake(m, c, seq, &(struct outcome){0});
+        }
+    }
+    return verdict;
+}
