@@ -104,7 +104,10 @@ test('a return that other updates keep outdating gets 503, and its repeat succee
 });
 
 test('florinctl warns when it lifts or shortens a block', async () => {
-  const warning = async (...args) => /warning: (.*);/.exec((await home.ctl('player', 'status', 'ed', ...args)).stderr)?.[1];
+  async function warning(...args) {
+    const { stderr } = await home.ctl('player', 'status', 'ed', ...args, '--if-revision', (await read('players/ed')).revision);
+    return /warning: (.*);/.exec(stderr)?.[1];
+  }
   await create('ed', undefined);
   assert.equal(await warning('blocked', '--until', TOMORROW), undefined);
   assert.equal(await warning('blocked'), undefined);
