@@ -172,7 +172,7 @@ step_adopt() {
     install_refuses 'has its own http_listen' $(all_hosts)
     on 10.0.0.1 'sed -i /^http_trusted_proxies/d /etc/florin/florin.conf'
     play install
-    [ "$(versions)" = "$FROM" ] || fail "install changed the version to $(versions)"
+    [ "$(versions)" = "${FROM:?}" ] || fail "install changed the version to $(versions)"
     on 10.0.0.2 'grep -q "^operator_name = Example Gaming" /etc/florin/florin.conf' || fail "install dropped a setting"
     on 10.0.0.4 'grep -q upload-command /etc/florin/archive.env' || fail "install dropped the archive's upload"
 }

@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from '../support/cluster.js';
 import { startRelay } from '../support/relay.js';
 import { startShards } from '../support/shards.js';
 import { encode } from './support.js';

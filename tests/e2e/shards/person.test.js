@@ -5,7 +5,6 @@ import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { addStaff } from '../staff/support.js';
-import { startCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 import { balance } from './support.js';

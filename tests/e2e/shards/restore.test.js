@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { dispute, payment, refund } from '../support/providers/stripe.js';
+import { payment, refund } from '../support/providers/stripe.js';
 import { waitFor } from '../support/util.js';
-import { NEWEST_LEVEL } from '../support/version.js';
 import { openCashier } from './cashier.js';
 import { accepts, once, startSite } from './restoring.js';
 import { balance, bet, metric, statuses, without } from './support.js';
@@ -18,10 +17,6 @@ const disable = (via, key) =>
   via.ok('operator', 'PATCH', `/v1/keys/${idOf(key)}`, { disabled: true });
 const exclude = (player) =>
   home.ok('platform', 'PATCH', `/v1/players/${player}`, { status: 'self_excluded' });
-const deposit = (id, player, amount) =>
-  home.ok('gateway', 'POST', '/v1/deposits', { id, player, currency: 'EUR', amount, gateway: 'bank' });
-const play = (type, id, player, amount) =>
-  home.ok('provider', 'POST', `/v1/${type}`, { id, player, currency: 'EUR', amount });
 const betCode = async (via, player) =>
   (await via.request('provider', 'POST', '/v1/bets', bet(player))).body.code ?? 'applied';
 const hasStatuses = (expected) =>

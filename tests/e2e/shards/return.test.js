@@ -8,7 +8,6 @@ import { after, test } from 'node:test';
 
 import { outcome } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
-import { startCluster } from '../support/cluster.js';
 import { DAY_MS, moneyOf } from '../support/money.js';
 import { startShards } from '../support/shards.js';
 import { waitFor } from '../support/util.js';

@@ -11,7 +11,6 @@ const site = await startSite({});
 after(() => site.stop());
 const { home, s2, s3 } = site;
 
-const FAR = '2999-01-01T00:00:00.000Z';
 const PAST = '2020-01-01T00:00:00.000Z';
 const MONTHLY = { kind: 'deposit', period: 'month', currency: 'EUR' };
 const read = (id) => home.ok('platform', 'GET', `/v1/players/${id}`);

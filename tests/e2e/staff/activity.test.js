@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from '../support/cluster.js';
 import { startShards } from '../support/shards.js';
 import { addStaff } from './support.js';
 

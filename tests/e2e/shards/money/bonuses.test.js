@@ -12,7 +12,7 @@ import { waitFor } from '../../support/util.js';
 import { enter, startSite } from './support.js';
 
 const { home, newPlayer, verify } = await startSite();
-const { post, send, read, update, ctl, money, terms, spins, cashAndBonus, listedAs } = moneyOf(home);
+const { post, send, read, ctl, money, terms, spins, cashAndBonus, listedAs } = moneyOf(home);
 
 const hub88 = await new Hub88(home).create();
 const slotegrator = await new Slotegrator(home).create();
