@@ -557,9 +557,10 @@ struct position ledger_position(struct ledger *l, uint32_t player, uint64_t at_m
 void sim_ledger_post(struct world *w, uint32_t player, const struct record *r)
 {
     struct ledger *l = w->check->rules;
-    const char *wrong = post(l, player, r);
 
     extend_chain(w, l, r);
+    const char *wrong = post(l, player, r);
+
     if (r->type != COMMAND_UNALLOCATED) {
         l->repays |= r->verdict == VERDICT_APPLIED;
         if (r->balance_minor != l->players_minor[player] ||

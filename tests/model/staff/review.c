@@ -164,7 +164,7 @@ static void release(struct model *m, const struct command *c, uint64_t seq, stru
         o->verdict = VERDICT_NO_SETTLE;
     } else if (model_under_review(m, win) == 0) {
         o->verdict = VERDICT_WIN_NOT_HELD;
-    } else if (c->missing_win) {
+    } else if (c->missing_win && settle != NULL) {
         o->verdict = c->if_seq != 0 ? guard_of(m, c, win) : VERDICT_APPLIED;
         if (o->verdict == VERDICT_APPLIED) {
             release_in_steps(m, c, seq, settle->seq, "missing_win", o);
