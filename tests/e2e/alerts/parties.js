@@ -37,7 +37,7 @@ export async function createParties(site) {
 
   /** A principal with a key. `change` is merged into each transaction. */
   async function native(id, role = 'provider', rights = {}) {
-    if (role !== 'platform') await operate('POST', `${role}s`, { id });
+    if (role !== 'platform') await operate('POST', `${role}s`, { id, ...(role === 'provider' && { require_session: false }) });
     const { key, credential } = await operate('POST', 'keys', { principal: id, role, ...rights });
     const self = {
       change: {},

@@ -12,7 +12,7 @@ import * as adyen from '../support/providers/adyen.js';
 import { seededRandom } from '../support/util.js';
 import { launchBrowser, openTab } from './support.js';
 
-const cluster = await startCluster({ nodes: 1 });
+const cluster = await startCluster({ level9: true }); // only that level writes off
 const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), cluster.stop()]));
 const tab = await openTab(browser, cluster.nodes[0], 'platform');
@@ -147,8 +147,13 @@ test('every column of generated histories and statements adds up', async () => {
   await traffic.setUp();
   await traffic.useLevel2(Date.now);
   await traffic.useLevel3();
-  await cluster.ok('operator', 'PATCH', '/v1/providers/slots', { shortfall: 'clamp' });
-  await traffic.returnShortfall();
+  // The casino pays 7 of a stake that is taken again, and gets that back with the stake's second refund.
+  await cluster.addPlayer('refunded', '10');
+  for (const step of [{ type: 'bet', id: 'paid', amount: '10' }, { type: 'rollback', id: 'back', original: 'paid' },
+    { type: 'bet', id: 'other', amount: '7' }, { type: 'rollback', id: 'taken', original: 'back' },
+    { type: 'rollback', id: 'back-again', original: 'paid' }]) {
+    await cluster.ok('provider', 'POST', '/v1/plays', { player: 'refunded', currency: 'EUR', steps: [step] });
+  }
   await traffic.useBonuses();
   await traffic.play(150);
   const previews = await traffic.lapseBesideDebts();
