@@ -13,8 +13,8 @@ int time_render(uint64_t unix_ms, char text[static TIME_TEXT_MAX]);
 /* "Thu, 31 Dec 2026 23:59:59 GMT", as HTTP's Date has it. The same. */
 int time_render_http(uint64_t unix_s, char text[static TIME_TEXT_MAX]);
 
-/* Parses an RFC 3339 time from 1970 on, truncated to milliseconds. Also accepts a space for the T,
- * and the offsets +HHMM and +HH. A leap second becomes the second after it. Returns 0 or -1. */
+/* Parses an ISO 8601 time with an offset, from 1970 on, truncated to milliseconds. That covers RFC
+ * 3339. A leap second becomes the second before it. Returns 0 or -1. */
 int time_parse(struct slice text, uint64_t *unix_ms);
 
 /* This machine's clock in Unix ms: for what is this node's own, never for the ledger. */

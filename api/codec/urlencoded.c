@@ -13,24 +13,37 @@
 
 #include "statemachine/base/split.h"
 
-/* The result borrows from `scratch`. An invalid escape fails the builder. */
-static struct slice decode(struct builder *b, struct slice text, struct bytes *scratch)
+int urlencoded_decode(struct slice text, char plus, char *out, size_t most)
 {
-    uint8_t *out = bytes_room(scratch, text.len + 1);
     size_t len = 0;
 
     for (size_t i = 0; i < text.len; i++, len++) {
+        if (len == most) {
+            return -1;
+        }
         if (text.base[i] != '%') {
-            out[len] = text.base[i] == '+' ? ' ' : (uint8_t)text.base[i];
-        } else if (text.len - i > 2 &&
-                   sodium_hex2bin(&out[len], 1, &text.base[i + 1], 2, NULL, NULL, NULL) == 0) {
+            out[len] = text.base[i] == '+' ? plus : text.base[i];
+        } else if (text.len - i > 2 && sodium_hex2bin((uint8_t *)&out[len], 1, &text.base[i + 1], 2,
+                                                      NULL, NULL, NULL) == 0) {
             i += 2;
         } else {
-            builder_fail(b, "a percent sign must be followed by two hex digits");
-            break;
+            return -1;
         }
     }
-    return (struct slice){(const char *)out, len};
+    out[len] = '\0';
+    return (int)len;
+}
+
+/* The result borrows from `scratch`. An invalid escape fails the builder. */
+static struct slice decode(struct builder *b, struct slice text, struct bytes *scratch)
+{
+    char *out = (char *)bytes_room(scratch, text.len + 1);
+    const int len = urlencoded_decode(text, ' ', out, text.len);
+
+    if (len < 0) {
+        builder_fail(b, "a percent sign must be followed by two hex digits");
+    }
+    return (struct slice){out, len < 0 ? 0 : (size_t)len};
 }
 
 int urlencoded_parse(struct slice form, struct tree *tree, struct problem *problem)

@@ -5,6 +5,7 @@
 
 #include "api/codec/flag.h"
 #include "api/codec/time.h"
+#include "api/codec/urlencoded.h"
 #include "statemachine/base/utf8.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "api/request/route.h"
@@ -12,55 +13,16 @@
 
 enum { PARAMETERS_MAX = 48, QUOTE_MAX = 64 };
 
-static int hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    c = (char)(c | 0x20);
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
-/* At most `most` characters and a NUL; the length, or -1. A `+` stands for `plus`. */
-static int decode(struct slice s, char plus, char *out, size_t most)
-{
-    size_t n = 0;
-    size_t i;
-
-    for (i = 0; i < s.len; i++) {
-        char c = s.base[i];
-
-        if (c == '+') {
-            c = plus;
-        } else if (c == '%') {
-            int high = i + 1 < s.len ? hex_digit(s.base[i + 1]) : -1;
-            int low = i + 2 < s.len ? hex_digit(s.base[i + 2]) : -1;
-
-            if (high < 0 || low < 0) {
-                return -1;
-            }
-            c = (char)(high * 16 + low);
-            i += 2;
-        }
-        if (n == most) {
-            return -1;
-        }
-        out[n++] = c;
-    }
-    out[n] = '\0';
-    return (int)n;
-}
-
 int parameters_decode_id(struct slice text, char id[static ID_MAX + 1])
 {
-    int n = decode(text, '+', id, ID_MAX);
+    int n = urlencoded_decode(text, '+', id, ID_MAX);
 
     return n >= 0 && id_valid((struct slice){id, (size_t)n}) ? 0 : -1;
 }
 
 static int decode_long_id(struct slice text, char plus, char id[static ID_MAX + 1])
 {
-    int n = decode(text, plus, id, ID_MAX);
+    int n = urlencoded_decode(text, plus, id, ID_MAX);
 
     return n >= 0 && long_id_valid((struct slice){id, (size_t)n}) ? 0 : -1;
 }
@@ -73,7 +35,7 @@ int parameters_decode_long_id(struct slice text, char id[static ID_MAX + 1])
 int parameters_decode_foreign_id(struct slice text, char id[static ID_MAX + 1])
 {
     char decoded[HEAD_MAX + 1];
-    int n = decode(text, '+', decoded, HEAD_MAX);
+    int n = urlencoded_decode(text, '+', decoded, HEAD_MAX);
 
     return n > 0 && foreign_id((struct slice){decoded, (size_t)n}, id).len > 0 ? 0 : -1;
 }
@@ -81,21 +43,21 @@ int parameters_decode_foreign_id(struct slice text, char id[static ID_MAX + 1])
 struct slice parameters_decode_suffixed_id(struct slice text, char id[static RECORD_ID_MAX + 1])
 {
     char decoded[HEAD_MAX + 1];
-    int n = decode(text, '+', decoded, HEAD_MAX);
+    int n = urlencoded_decode(text, '+', decoded, HEAD_MAX);
 
     return foreign_id_with_suffix((struct slice){decoded, n < 0 ? 0 : (size_t)n}, id);
 }
 
 static int read_text(struct slice value, char plus, char text[static PARAMETER_TEXT_MAX + 1])
 {
-    int n = decode(value, plus, text, PARAMETER_TEXT_MAX);
+    int n = urlencoded_decode(value, plus, text, PARAMETER_TEXT_MAX);
 
     return n >= 0 && utf8_printable((struct slice){text, (size_t)n}) ? 0 : -1;
 }
 
 static int read_list(struct slice value, char text[static PARAMETER_LIST_MAX + 1])
 {
-    int n = decode(value, ' ', text, PARAMETER_LIST_MAX);
+    int n = urlencoded_decode(value, ' ', text, PARAMETER_LIST_MAX);
 
     return n > 0 && utf8_printable((struct slice){text, (size_t)n}) ? 0 : -1;
 }
@@ -104,7 +66,7 @@ static int read_list(struct slice value, char text[static PARAMETER_LIST_MAX + 1
 static int read_time(struct slice value, bool end, uint64_t *unix_ms)
 {
     char text[QUOTE_MAX + 1];
-    int n = decode(value, '+', text, QUOTE_MAX);
+    int n = urlencoded_decode(value, '+', text, QUOTE_MAX);
 
     if (n == sizeof "2026-12-31" - 1) {
         n += snprintf(text + n, sizeof text - (size_t)n, end ? "T23:59:59.999Z" : "T00:00:00Z");
@@ -154,7 +116,7 @@ static int read_half(struct slice text, char id[static ID_MAX + 1])
 static int read_pair(struct slice value, struct parameter_pair *pair)
 {
     char text[PARAMETER_PAIR_MAX + 1];
-    int n = decode(value, '+', text, PARAMETER_PAIR_MAX);
+    int n = urlencoded_decode(value, '+', text, PARAMETER_PAIR_MAX);
     const char *slash = n < 0 ? NULL : memchr(text, '/', (size_t)n);
 
     if (slash == NULL ||

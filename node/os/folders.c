@@ -1,4 +1,4 @@
-#define _GNU_SOURCE /* copy_file_range, nftw */
+#define _GNU_SOURCE /* nftw */
 #include "node/os/folders.h"
 
 #include <dirent.h>
@@ -8,48 +8,14 @@
 #include <limits.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <unistd.h>
+#include <uv.h>
 
 #include "statemachine/base/directory.h"
 
-enum { PATH_BYTES = 2048, COPY_BYTES = 64 << 20, PIECE_BYTES = 64 << 10, OPEN_FOLDERS = 8 };
-
-/* One folder, and its name in the one above. */
-static int make_one(const char *path, struct fault *fault)
-{
-    const char *slash = strrchr(path, '/');
-    char above[PATH_BYTES];
-
-    if (mkdir(path, 0700) != 0) {
-        return errno == EEXIST
-                   ? 0
-                   : fault_set(fault, "can't make the folder %s: %s", path, strerror(errno));
-    }
-    if (slash == NULL || slash == path) {
-        return folder_sync(slash == NULL ? "." : "/", fault);
-    }
-    snprintf(above, sizeof above, "%.*s", (int)(slash - path), path);
-    return folder_sync(above, fault);
-}
-
-int folder_make(const char *path, struct fault *fault)
-{
-    char partial[PATH_BYTES];
-    char *at;
-
-    snprintf(partial, sizeof partial, "%s", path);
-    for (at = partial + 1; *at != '\0'; at++) {
-        if (*at == '/') {
-            *at = '\0';
-            if (make_one(partial, fault) != 0) {
-                return -1;
-            }
-            *at = '/';
-        }
-    }
-    return make_one(partial, fault);
-}
+enum { COPY_BYTES = 64 << 20, OPEN_FOLDERS = 8 };
 
 int folder_is_empty(const char *path, bool *empty, struct fault *fault)
 {
@@ -95,42 +61,20 @@ int folder_sync(const char *path, struct fault *fault)
     return 0;
 }
 
-/* What copy_file_range can't do between two file systems of some kinds. */
-static ssize_t copy_piece(int in, int out, size_t len)
-{
-    char piece[PIECE_BYTES];
-    ssize_t n = read(in, piece, len < sizeof piece ? len : sizeof piece);
-
-    return n <= 0 ? n : write(out, piece, (size_t)n); /* a short one fails the next check */
-}
-
+/* libuv lets the file system share blocks where it can. */
 static int copy_bytes(int in, int out, uint64_t bytes)
 {
-    bool by_kernel = true; /* it shares blocks where the file system can */
+    for (uint64_t done = 0; done < bytes;) {
+        uv_fs_t request;
+        const int n = uv_fs_sendfile(NULL, &request, out, in, (int64_t)done,
+                                     MIN(bytes - done, COPY_BYTES), NULL);
 
-    while (bytes > 0) {
-        size_t len = bytes < COPY_BYTES ? (size_t)bytes : COPY_BYTES;
-        off_t before = lseek(in, 0, SEEK_CUR);
-        ssize_t n =
-            by_kernel ? copy_file_range(in, NULL, out, NULL, len, 0) : copy_piece(in, out, len);
-
-        if (n < 0 && by_kernel &&
-            (errno == EXDEV || errno == EINVAL || errno == ENOSYS || errno == EOPNOTSUPP)) {
-            by_kernel = false;
-            continue;
-        }
-        if (n < 0 && errno != EINTR) {
+        uv_fs_req_cleanup(&request);
+        if (n <= 0) {
+            errno = n < 0 ? -n : EIO; /* at 0, the file became shorter */
             return -1;
         }
-        if (n == 0) {
-            errno = EIO; /* the file became shorter */
-            return -1;
-        }
-        if (n > 0 && lseek(in, 0, SEEK_CUR) != before + n) { /* read more than was written */
-            errno = ENOSPC;
-            return -1;
-        }
-        bytes -= n > 0 ? (uint64_t)n : 0;
+        done += (uint64_t)n;
     }
     return fsync(out);
 }

@@ -1,4 +1,4 @@
-/* Folders and files of a node that does not run: making, copying, looking. Everything is durable
+/* Folders and files of a node that does not run: copying, looking. Everything is durable
  * when it returns 0; faults name the path. Any thread. */
 #ifndef FLORIN_FOLDERS_H
 #define FLORIN_FOLDERS_H
@@ -6,10 +6,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "statemachine/base/report.h"
-
-/* Like mkdir -p; what it makes may be entered by its owner only. */
-int folder_make(const char *path, struct fault *fault);
+#include "statemachine/base/directory.h"
 
 /* *empty also when there is none; a file system's own lost+found does not count. */
 int folder_is_empty(const char *path, bool *empty, struct fault *fault);

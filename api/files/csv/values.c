@@ -6,21 +6,16 @@
  * 1. The user's option, `decimal` or `date_order`.
  * 2. The file's values that have only one reading, such as 12,50 or 31/03/2026. If those contradict
  *    each other, the value is an error.
- * 3. A custom that leaves little doubt, such as that 03.04.2026 starts with the day. For a date,
- *    the period of a statement can decide too.
+ * 3. The custom that a date with dots, such as 03.04.2026, starts with the day.
+ *
+ * A date with a two-digit year may also start with that year. Only the option or a date of the file
+ * that cannot, such as 31/03/2026, rules that out.
  *
  * Otherwise the value is an error that names the option. A wrong guess could change an amount a
  * thousandfold, or end a self-exclusion early. */
 #include "api/files/csv/table.h"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
-
-/* Bounds for reading a two-digit year at the start of a date. No export is assumed to have such a
- * year before 2010, or to have only such years before 2020. */
-#define YEAR_2010_MS INT64_C(1262304000000)
-#define YEAR_2020_MS INT64_C(1577836800000)
-
-#define NEAR_MS (45 * (int64_t)ZONE_DAY_MS) /* the margin around a statement's period */
 
 static const char digits[] = "0123456789";
 
@@ -41,47 +36,28 @@ static unsigned date_readings(const struct csv_table *t, const char *text,
            (csv_date_parse(text, CSV_MDY, &out[1]) == 0 ? SECOND : 0U);
 }
 
-/* Whether the date can be read with its year first, and is then one that the file could hold. */
-static bool may_start_with_year(const struct csv_table *t, const char *text, struct csv_date *out)
+/* Whether the text is also another date than `date`, with its year first. */
+static bool has_rival_year(const char *text, struct csv_date date)
 {
-    const struct csv_options *o = &t->options;
+    struct csv_date rival;
 
-    if (csv_date_parse(text, CSV_YMD, out) != 0) {
-        return false;
-    }
-    return o->to_ms == 0 ? out->ms >= YEAR_2010_MS
-                         : out->ms >= YEAR_2020_MS && out->ms <= o->now_ms + 2 * ZONE_DAY_MS;
+    return csv_date_parse(text, CSV_YMD, &rival) == 0 && rival.ms != date.ms;
 }
 
 static void scan_date(const struct csv_table *t, struct csv_convention *c, const char *text)
 {
-    struct csv_date dates[2], year_first = {.ms = -1};
+    struct csv_date dates[2];
     unsigned valid = date_readings(t, text, dates);
 
     c->readings |= valid == BOTH ? 0 : valid;
-    c->n_dates += valid == BOTH;
-    for (int i = 0; i < 2 && valid == BOTH && t->options.period_zone != NULL; i++) {
-        int64_t ms = csv_date_start_ms(dates[i], t->options.period_zone);
-
-        c->in_period[i] += ms >= t->options.from_ms && ms < t->options.to_ms;
-    }
-    if (valid != 0 && !c->year_last && !may_start_with_year(t, text, &year_first)) {
-        /* 1999-12-31 says nothing about the order of two-digit years. */
-        c->year_last = valid != BOTH || year_first.ms != dates[0].ms;
-    }
+    c->year_last |= valid != 0 && csv_date_parse(text, CSV_YMD, dates) != 0;
 }
 
-static void scan_amount(const struct csv_table *t, struct csv_convention *c, int column,
-                        const char *text)
+static void scan_amount(const struct csv_table *t, struct csv_convention *c, const char *text)
 {
-    static const char *const signs[] = {"원", "円", "元", "₩", "￦", "¥", "￥", "\\"};
     nanos amounts[2];
     unsigned valid = amount_readings(t, text, slice_of(""), amounts);
 
-    for (size_t i = 0; valid != 0 && i < sizeof signs / sizeof *signs; i++) {
-        c->east_asian |= strstr(text, signs[i]) != NULL;
-    }
-    c->whole[column] |= valid == BOTH && amounts[0] != 0 && strpbrk(text, ".,") == NULL;
     if (valid == FIRST || valid == SECOND) {
         const char *mark = strchr(text, valid == FIRST ? '.' : ',');
 
@@ -108,7 +84,7 @@ static void scan(struct csv_table *t, struct csv_convention *c)
             if (c->columns[i] && c == &t->dates) {
                 scan_date(t, c, row.cells[i].base);
             } else if (c->columns[i]) {
-                scan_amount(t, c, i, csv_narrow(row.cells[i].base, narrow));
+                scan_amount(t, c, csv_narrow(row.cells[i].base, narrow));
             }
         }
     }
@@ -139,40 +115,17 @@ static bool is_whole_currency(struct slice currency, int scale)
     return scale == 0 || csv_name_in(currency, "IDR|VND|KRW|JPY|CLP|COP|PYG|ISK|HUF");
 }
 
-/* The customary reading of 1.234 or 1,234 if the scan of the file has found no evidence, or BOTH if
- * no custom is safe. */
-static unsigned usual_mark(const struct csv_table *t, int column, const char *text,
-                           struct slice currency, int scale)
-{
-    const char *point = strchr(text, '.');
-
-    if (point == NULL) {
-        return t->amounts.east_asian || csv_name_in(currency, "JPY|KRW") ? FIRST : BOTH;
-    }
-    bool bare = text[strspn(text, "0123456789.+-()$£ ")] == '\0';
-    /* If the column has whole numbers such as 50, then 1.250 is no fraction: a program that writes
-     * 50 for 50.000 would have written 1.25. */
-    bool grouped = t->amounts.whole[column] && point[strspn(point + 1, digits)] == '0';
-
-    /* A bare 1.234 between commas is how programs write a fraction, if the currency has
-     * thousandths. */
-    return t->separator == ',' && bare && scale >= 3 && !grouped ? FIRST : BOTH;
-}
-
 /* For a cell whose two readings are valid and differ. */
-static unsigned choose_amount(struct csv_table *t, int column, struct slice currency, int scale,
+static unsigned choose_amount(struct csv_table *t, struct slice currency, int scale,
                               const nanos values[static 2])
 {
-    char narrow[CSV_NARROW_MAX];
     struct csv_convention *c = &t->amounts;
 
     if (c->forced) {
         return c->readings;
     }
     scan(t, c);
-    const char *text = csv_narrow(csv_text(t, column).base, narrow);
-    unsigned reading =
-        c->readings != 0 ? c->readings : usual_mark(t, column, text, currency, scale);
+    unsigned reading = c->readings != 0 ? c->readings : BOTH;
     unsigned as_fraction = (values[0] < values[1]) == (values[0] > 0) ? FIRST : SECOND;
 
     /* An amount of 12.50 euros in another row does not prove that 50.000 rupiah are fifty. Only a
@@ -196,7 +149,7 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
 
     if (!stored) {
         reading = valid == BOTH && values[0] != values[1]
-                      ? choose_amount(t, column, currency, scale, values)
+                      ? choose_amount(t, currency, scale, values)
                       : choose(t, &t->amounts, valid, true, BOTH);
     }
     if (reading == BOTH) {
@@ -230,60 +183,15 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
     return 0;
 }
 
-/* Whether `ms` is in or near the statement's period, and `other_ms` is not. */
-static bool period_favours(const struct csv_options *o, int64_t ms, int64_t other_ms)
+static bool may_start_with_year(struct csv_table *t, const char *text, struct csv_date date)
 {
-    int64_t from_ms = o->from_ms - NEAR_MS;
-
-    return ms >= from_ms && ms - NEAR_MS <= o->to_ms &&
-           (other_ms < from_ms || other_ms - NEAR_MS > o->to_ms);
-}
-
-/* Whether the reading `ms` is suspiciously early beside the reading `rival_ms`. In a file without a
- * period, that is so if `ms` has passed and `rival_ms` has not, because a restriction would then
- * end early. In a statement, it is so if `ms` is before 2020, or if the period favours
- * `rival_ms`. */
-static bool is_outdated(const struct csv_options *o, int64_t ms, int64_t rival_ms)
-{
-    return o->to_ms == 0 ? ms < o->now_ms && rival_ms + 2 * ZONE_DAY_MS > o->now_ms
-                         : ms < YEAR_2020_MS || period_favours(o, rival_ms, ms);
-}
-
-/* Whether a date that reads as `date` is as plausible with its year first. */
-static bool has_rival_year(struct csv_table *t, const char *text, struct csv_date date)
-{
-    struct csv_date rival;
-
-    if (t->dates.forced || !may_start_with_year(t, text, &rival) || rival.ms == date.ms) {
-        return false;
-    }
-    bool spaced = strstr(text, ". ") != NULL || text[strlen(text) - 1] == '.';
-    bool outdated = is_outdated(&t->options, date.ms, rival.ms);
-
-    /* The form 28. 1. 15. is usually Korean, and then means 2028. So it stays ambiguous whatever
-     * the other dates say: one mistyped date elsewhere must not make it 2015. */
-    if (spaced && outdated) {
-        return true;
-    }
-    /* Files with semicolons rarely put the year first. */
-    if (!spaced && (rival.ms < YEAR_2020_MS || (t->separator == ';' && !outdated) ||
-                    period_favours(&t->options, date.ms, rival.ms))) {
+    if (t->dates.forced || !has_rival_year(text, date)) {
         return false;
     }
     scan(t, &t->dates);
-    return !t->dates.year_last;
-}
-
-/* The order of day and month that puts more of a scanned file's dates into its period, and at least
- * half of them; or BOTH. */
-static unsigned order_by_period(const struct csv_convention *c)
-{
-    int best = c->in_period[1] > c->in_period[0];
-
-    if (c->in_period[0] == c->in_period[1] || 2 * c->in_period[best] < c->n_dates) {
-        return BOTH;
-    }
-    return best == 0 ? FIRST : SECOND;
+    /* The form 28. 1. 15. is usually Korean, and then means 2028. So it stays ambiguous whatever
+     * the other dates say: one mistyped date elsewhere must not make it 2015. */
+    return !t->dates.year_last || strstr(text, ". ") != NULL || text[strlen(text) - 1] == '.';
 }
 
 /* Whether the year is 2543 to 2598, which is how Thailand writes the years 2000 to 2055. */
@@ -322,14 +230,11 @@ int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault
     unsigned reading =
         choose(t, &t->dates, valid, values[0].ms == values[1].ms, dotted ? FIRST : BOTH);
 
-    if (reading == BOTH && t->dates.readings == 0) {
-        reading = order_by_period(&t->dates);
-    }
     if (reading == 0) {
         return invalid_date(t, column, valid, fault);
     }
     *out = values[reading == SECOND];
-    if (reading == BOTH || has_rival_year(t, text, *out)) {
+    if (reading == BOTH || may_start_with_year(t, text, *out)) {
         return csv_cell_error(t, column, fault,
                               "is ambiguous; set date_order (--date-order) to dmy, mdy or ymd");
     }

@@ -2,6 +2,7 @@
  * came from a node is escaped (escape.h): a terminal must not obey it. */
 #include "cluster-config/ctl/base/ctl.h"
 
+#include <glib.h>
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -79,12 +80,7 @@ static bool to_the_right(const char *text)
 
 static size_t count_characters(const char *text)
 {
-    size_t n = 0;
-
-    for (; *text != '\0'; text++) {
-        n += ((unsigned char)*text & 0xc0) != 0x80;
-    }
-    return n;
+    return (size_t)g_utf8_strlen(text, (gssize)strlen(text));
 }
 
 static int show_table(const json_t *list, const char *const *columns)

@@ -2,21 +2,12 @@
  * escaped JSON has the same value as before. */
 #include "cluster-config/ctl/base/escape.h"
 
+#include <glib.h>
 #include <assert.h>
 
 #include "statemachine/base/utf8.h"
 
 enum { ESCAPED_MAX = 12, PIECE_BYTES = 4096 };
-
-static unsigned code_point(const unsigned char *at, size_t len)
-{
-    unsigned code = len == 1 ? at[0] : at[0] & (0x7fU >> len);
-
-    for (size_t i = 1; i < len; i++) {
-        code = code << 6 | (at[i] & 0x3fU);
-    }
-    return code;
-}
 
 /* Unicode's controls, its separators of lines and paragraphs, and its property Bidi_Control. */
 static bool needs_escape(unsigned code)
@@ -35,7 +26,7 @@ static size_t escape_character(const unsigned char *at, size_t left, char out[st
         snprintf(out, ESCAPED_MAX, "\\x%02x", at[0]);
         return 1;
     }
-    const unsigned code = code_point(at, len);
+    const unsigned code = g_utf8_get_char((const char *)at);
 
     if (code == '\n') {
         snprintf(out, ESCAPED_MAX, "\\n");

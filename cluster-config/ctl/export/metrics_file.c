@@ -6,7 +6,7 @@
  * store. */
 #include "cluster-config/ctl/export/export.h"
 
-#include <errno.h>
+#include <glib.h>
 #include <sys/stat.h>
 
 #include "statemachine/base/id.h"
@@ -27,26 +27,25 @@ static struct slice label_of(const char *path)
 static int write_file(struct export_feed *feed, const char *path)
 {
     const struct slice label = label_of(path);
-    char draft[CTL_PATH_MAX + sizeof ".new"];
+    GString *text = g_string_new(
+        "# HELP florin_export_timestamp_seconds Unix time before which every entry of the shard "
+        "has been exported.\n# TYPE florin_export_timestamp_seconds gauge\n");
+    GError *error = NULL;
+    int rc = CTL_OK;
 
     feed->reported_at_ms = ctl_now_ms();
-    snprintf(draft, sizeof draft, "%s.new", path);
-    FILE *out = fopen(draft, "we");
-
-    if (out != NULL) {
-        fputs("# HELP florin_export_timestamp_seconds Unix time before which every entry of the "
-              "shard has been exported.\n# TYPE florin_export_timestamp_seconds gauge\n",
-              out);
-        for (size_t i = 0; i < feed->n_ledgers; i++) {
-            fprintf(out, "florin_export_timestamp_seconds{export=\"%.*s\",shard=\"%s\"} %lld\n",
-                    (int)label.len, label.base, feed->ledgers[i].shard,
-                    (long long)feed->ledgers[i].stored_s);
-        }
+    for (size_t i = 0; i < feed->n_ledgers; i++) {
+        g_string_append_printf(
+            text, "florin_export_timestamp_seconds{export=\"%.*s\",shard=\"%s\"} %lld\n",
+            (int)label.len, label.base, feed->ledgers[i].shard,
+            (long long)feed->ledgers[i].stored_s);
     }
-    if (out == NULL || fclose(out) != 0 || rename(draft, path) != 0) {
-        return ctl_fail(CTL_USAGE, "--metrics-file: cannot write %s: %s", path, strerror(errno));
+    if (!g_file_set_contents(path, text->str, -1, &error)) {
+        rc = ctl_fail(CTL_USAGE, "--metrics-file: cannot write %s: %s", path, error->message);
+        g_error_free(error);
     }
-    return CTL_OK;
+    g_string_free(text, TRUE);
+    return rc;
 }
 
 int export_metrics_open(struct export_feed *feed)

@@ -15,6 +15,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <glib.h>
 #include <stdlib.h>
 #include <sys/file.h>
 #include <sys/stat.h>
@@ -108,37 +109,38 @@ int publish_state_save(const struct publish_state *state)
     return ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
 }
 
-static void write_gauge(const struct publish_state *state, FILE *out, const char *name,
+static void write_gauge(const struct publish_state *state, GString *out, const char *name,
                         const char *help, bool as_age)
 {
     const long long now_s = time(NULL);
     const char *shard;
     json_t *position;
 
-    fprintf(out, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
+    g_string_append_printf(out, "# HELP %s %s\n# TYPE %s gauge\n", name, help, name);
     json_object_foreach(state->shards, shard, position)
     {
         long long at_s = json_integer_value(json_object_get(position, "delivered_s"));
 
-        fprintf(out, "%s{publisher=\"%s\",shard=\"%s\"} %lld\n", name, name_of(state), shard,
-                as_age ? now_s - at_s : at_s);
+        g_string_append_printf(out, "%s{publisher=\"%s\",shard=\"%s\"} %lld\n", name,
+                               name_of(state), shard, as_age ? now_s - at_s : at_s);
     }
 }
 
 int publish_state_write_metrics(const struct publish_state *state)
 {
-    char draft[FILE_PATH_MAX], path[FILE_PATH_MAX];
-    FILE *out = fopen(path_of(state, "publish.prom.new", draft), "we");
+    char path[FILE_PATH_MAX];
+    GString *text = g_string_new(NULL);
+    GError *error = NULL;
+    int rc = CTL_OK;
 
-    if (out != NULL) {
-        write_gauge(state, out, "florin_publish_timestamp_seconds",
-                    "Unix time before which every event of the shard has been delivered.", false);
-        write_gauge(state, out, "florin_publish_lag_seconds",
-                    "Age of florin_publish_timestamp_seconds when this file was written.", true);
+    write_gauge(state, text, "florin_publish_timestamp_seconds",
+                "Unix time before which every event of the shard has been delivered.", false);
+    write_gauge(state, text, "florin_publish_lag_seconds",
+                "Age of florin_publish_timestamp_seconds when this file was written.", true);
+    if (!g_file_set_contents(path_of(state, "publish.prom", path), text->str, -1, &error)) {
+        rc = ctl_fail(CTL_UNAVAILABLE, "cannot write %s: %s", path, error->message);
+        g_error_free(error);
     }
-    if (out == NULL || fclose(out) != 0 ||
-        rename(draft, path_of(state, "publish.prom", path)) != 0) {
-        return ctl_fail(CTL_UNAVAILABLE, "cannot write %s: %s", draft, strerror(errno));
-    }
-    return CTL_OK;
+    g_string_free(text, TRUE);
+    return rc;
 }

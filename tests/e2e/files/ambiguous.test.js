@@ -49,8 +49,10 @@ test('a date that may start with its year needs --date-order', async () => {
 });
 
 test('two-digit years that end the date need no option where the file shows it', async () => {
-  for (const file of [excluded('15.01.28'), excluded('28.01.30', '31.12.99'), excluded('28.01.30').replaceAll(',', ';')]) {
-    await imported(file, '--dry-run');
+  await imported(excluded('28.01.30', '31.12.99'), '--dry-run');
+  for (const file of [excluded('15.01.28'), excluded('28.01.30').replaceAll(',', ';')]) {
+    await refused(file, /ambiguous.*--date-order/);
+    await imported(file, '--dry-run', '--date-order', 'dmy');
   }
 });
 
@@ -289,7 +291,7 @@ test("a statement's dates and types follow the same rules", async () => {
   const korean = 'id,amount,date,time\nb,1,26. 3. 15.,오후 2:30:00';
   assert.match((await upload(cluster, demo, korean)).body.detail, /ambiguous.*ymd/);
   assert.equal(await start(korean, { date_order: 'ymd' }), '2026-03-15T00:00:00.000Z');
-  assert.equal(await start('id,amount,time\nb,1,24.03.26\nc,1,19.03.26'), '2026-03-19T00:00:00.000Z');
+  assert.equal(await start('id,amount,time\nb,1,24.03.26\nc,1,19.03.26', { date_order: 'dmy' }), '2026-03-19T00:00:00.000Z');
   const types = await upload(cluster, { ...demo, types: '베팅:bet,*:skip' }, encode('id,type,amount\nb,베팅,1', 'cp949'));
   assert.match(types.body.detail, /cp949 reads '베팅'/);
 });
@@ -311,21 +313,15 @@ test("a statement's period, or else today's date, settles its two-digit years", 
   }
 });
 
-test("a statement's period settles the order of day and month", async () => {
+test("a statement's period decides neither the order of a date nor a two-digit year", async () => {
   const october = { provider: 'demo', currency: 'EUR', from: '2026-10-01', to: '2026-10-31' };
   const file = (...dates) => `id,amount,time\n${dates.map((date, i) => `b${i},1,${date}`).join('\n')}`;
-  for (const dates of [['02/10/2026'], ['10/02/2026 14:30'], ['02/10/26'], ['09/10/2026', '10/10/2026'], ['01/10/2026']]) {
-    for (const tz of ['Asia/Seoul', 'America/New_York']) {
-      assert.equal((await reconcile(cluster, { ...october, tz }, file(...dates))).outside_period, 0, dates[0]);
-    }
+  for (const [order, date] of [['dmy', '02/10/2026'], ['mdy', '10/02/2026 14:30'], ['dmy', '24/10/26'], ['ymd', '26.10.24']]) {
+    assert.match((await upload(cluster, october, file(date))).body.detail, /ambiguous.*--date-order/);
+    assert.equal((await reconcile(cluster, { ...october, date_order: order }, file(date))).outside_period, 0, date);
   }
-  for (const [options, ...dates] of [[{ ...october, from: '2026-01-01' }, '02/10/2026'], [october, '02/03/2026'],
-    [october, '08/09/2026', '09/09/2026', '10/09/2026'], [october, '02/10/2026', '13/10/2026', '10/13/2026']]) {
-    assert.match((await upload(cluster, options, file(...dates))).body.detail, /ambiguous.*--date-order/);
-  }
-  const month = await cluster.ctl('reconcile', cluster.write('s.csv', file('02/10/2026')), '--provider', 'demo',
-    '--currency', 'EUR', '--month', '2026-10', '--json');
-  assert.equal(JSON.parse(month.stdout).outside_period, 0);
+  assert.equal((await reconcile(cluster, october, file('02/10/2026', '13/10/2026'))).outside_period, 0);
+  assert.match((await upload(cluster, october, file('02/10/2026', '13/10/2026', '10/13/2026'))).body.detail, /ambiguous/);
 });
 
 test('a time may be written 14.30', async () => {
@@ -334,7 +330,7 @@ test('a time may be written 14.30', async () => {
     const result = await reconcile(cluster, minute, `id,amount,${columns}\nb,1,${cells}`);
     assert.deepEqual([result.rows, result.outside_period], [1, 0]);
   }
-  const dated = await reconcile(cluster, { provider: 'demo', currency: 'EUR' }, 'id,amount,date\nb,1,14.03.26');
+  const dated = await reconcile(cluster, { provider: 'demo', currency: 'EUR' }, 'id,amount,date\nb,1,14.03.2026');
   assert.equal(dated.period_start, '2026-03-14T00:00:00.000Z');
 });
 

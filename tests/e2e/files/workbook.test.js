@@ -100,7 +100,7 @@ test('an amount is its stored value, whatever its format', async () => {
 test('an amount typed as text follows the decimal mark of the other texts', async () => {
   await imported([['t1', '25.000'], ['t2', '1.234,56'], ['t3', { number: 1 }]]);
   await imported([['t4', '25.000'], ['t5', { number: 1.234 }]], {}, '--decimal', 'comma');
-  await imported([['1.250', '1.250']]);
+  await imported([['1.250', '1.250']], {}, '--decimal', 'point');
   const balances = await Promise.all(['t1', 't4', 't5', '1.250'].map(balance));
   assert.deepEqual(balances, ['25000.00000', '25000.00000', '1.23400', '1.25000']);
 });
