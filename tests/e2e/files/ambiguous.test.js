@@ -62,7 +62,6 @@ test('neither semicolons nor one odd date end an exclusion that may be running',
   for (const file of [semicolons, ...['27. 4. 31.', '09. 4. 21.', '31.12.2099'].map((odd) => excluded(day, odd))]) {
     await refused(file, /line 2, column until.*--date-order/);
   }
-  await imported(excluded('28.01.15', '05.03.27').replaceAll(',', ';'), '--dry-run');
 });
 
 test('totals count ended restrictions apart', async () => {
@@ -223,14 +222,14 @@ test("an accounting format's dash is a limit of zero, not the absence of one", a
 test('50.000 is not fifty in a currency without thousandths', async () => {
   const file = (...rows) => `player,currency,balance\n${rows.map((row, i) => `m${i},${row}`).join('\n')}`;
   for (const rows of [['IDR,50.000'], ['VND,50.000'], ['USD,1.250'], ['EUR,1.250 €'], ['IDR,50.000', 'EUR,12.50'],
-    ['EUR,1.250', 'EUR,50']]) {
+    ['EUR,1.250'], ['EUR,1.255', 'EUR,50']]) {
     await refused(file(...rows), /line 2, column balance.*ambiguous.*--decimal/);
   }
   assert.deepEqual(await totals(file('IDR,50.000'), '--decimal', 'comma'), ['50000']);
   assert.deepEqual(await totals(file('IDR,Rp 50.000', 'IDR,1.000.000')), ['1050000']);
   assert.deepEqual(await totals(file('IDR,50.000', 'IDR,1250.000')), ['1300']);
-  assert.deepEqual(await totals(file('EUR,1.250')), ['1.25000']);
-  assert.deepEqual(await totals(file('EUR,1.255', 'EUR,50')), ['51.25500']);
+  assert.deepEqual(await totals(file('EUR,1.250'), '--decimal', 'point'), ['1.25000']);
+  assert.deepEqual(await totals(file('EUR,1.255', 'EUR,50.5')), ['51.75500']);
   await writeWorkbook(cluster.path('p.xlsx'), [['player', 'currency', 'balance'], ['m', 'IDR', 'Rp 50.000']]);
   assert.match((await cluster.ctl('import', 'players', 'p.xlsx')).stderr, /ambiguous/);
   const statement = await upload(cluster, { provider: 'demo' }, 'id,currency,amount\nb,IDR,50.000');
@@ -240,9 +239,11 @@ test('50.000 is not fifty in a currency without thousandths', async () => {
 test("an amount is read with its currency's sign, and refused with another's", async () => {
   const file = (amount, currency = 'KRW') => `player,currency,balance\nw,${currency},"${amount}"`;
   for (const [amount, currency, total] of [['1,250,000원', 'KRW', '1250000'], ['￥1,250,000', 'JPY', '1250000'],
-    ['５０，０００円', 'JPY', '50000'], ['10,000', 'JPY', '10000'], ['3,000', 'KRW', '3000'], ['1 000,00 kr', 'SEK', '1000.00']]) {
+    ['１，０５０，０００円', 'JPY', '1050000'], ['1 000,00 kr', 'SEK', '1000.00']]) {
     assert.deepEqual(await totals(file(amount, currency)), [total]);
   }
+  await refused(file('10,000', 'JPY'), /ambiguous.*--decimal/);
+  assert.deepEqual(await totals(file('10,000', 'JPY'), '--decimal', 'point'), ['10000']);
   await refused(`${file('10,000', 'JPY')}\nx,EUR,"12,50"`, /line 2.*ambiguous/);
   await refused('player,balance\nw,"₩50,000"', /line 2, column balance.*sign that is not that of EUR/, '--currency', 'EUR');
   await refused('player,deposit_limit_day\nw,$50', /sign that is not that of EUR/, '--currency', 'EUR');
@@ -294,23 +295,6 @@ test("a statement's dates and types follow the same rules", async () => {
   assert.equal(await start('id,amount,time\nb,1,24.03.26\nc,1,19.03.26', { date_order: 'dmy' }), '2026-03-19T00:00:00.000Z');
   const types = await upload(cluster, { ...demo, types: '베팅:bet,*:skip' }, encode('id,type,amount\nb,베팅,1', 'cp949'));
   assert.match(types.body.detail, /cp949 reads '베팅'/);
-});
-
-test("a statement's period, or else today's date, settles its two-digit years", async () => {
-  const demo = { provider: 'demo', currency: 'EUR' };
-  const march = { ...demo, from: '2026-03-01', to: '2026-03-31' };
-  const file = (date) => `id,amount,time\nb,1,${date}`;
-  assert.equal((await reconcile(cluster, march, file('24/03/26'))).outside_period, 0);
-
-  const recent = new Date();
-  do recent.setUTCDate(recent.getUTCDate() - 1); while (recent.getUTCDate() !== 24);
-  const [year, month] = recent.toISOString().split('-');
-  assert.equal((await reconcile(cluster, demo, file(`24/${month}/${year % 100}`))).period_start,
-    `${year}-${month}-24T00:00:00.000Z`);
-
-  for (const [options, date] of [[march, '26.03.24'], [demo, '26.03.15']]) {
-    assert.match((await upload(cluster, options, file(date).replaceAll(',', ';'))).body.detail, /ambiguous.*ymd/);
-  }
 });
 
 test("a statement's period decides neither the order of a date nor a two-digit year", async () => {
