@@ -353,7 +353,7 @@ static void a_policy_names_currencies_and_what_a_shortfall_does(void **state)
              "{\"id\":\"policy-r\",\"player\":\"spender\",\"currency\":\"EUR\","
              "\"original\":\"policy-w\"}");
     assert_problem(r, 422, "insufficient_funds");
-    patch(r, "{\"shortfall\":\"clamp\"}");
+    patch(r, "{\"shortfall\":\"debt\"}");
 }
 
 static void bad_policies_are_refused(void **state)
@@ -363,6 +363,7 @@ static void bad_policies_are_refused(void **state)
     } bad[] = {
         {"{}", "malformed"},
         {"{\"shortfall\":\"some\"}", "malformed"},
+        {"{\"shortfall\":\"clamp\"}", "malformed"},
         {"{\"rate_per_s\":-1}", "malformed"},
         {"{\"rate_per_s\":1000001}", "malformed"},
         {"{\"rate_per_s\":\"5\"}", "malformed"},

@@ -238,7 +238,7 @@ static void what_was_done_is_not_denied(void **state)
         const char *key, *method, *path, *body;
     } calls[] = {
         {"platform", "PATCH", "/v1/players/alice", "{\"reminder_s\":60}"},
-        {"operator", "PATCH", "/v1/providers/demo", "{\"shortfall\":\"clamp\"}"},
+        {"operator", "PATCH", "/v1/providers/demo", "{\"shortfall\":\"debt\"}"},
         {"provider", "POST", "/v1/authenticate", NULL},
     };
     struct rig *r = rig_of(state);
