@@ -26,8 +26,11 @@ const code = (page) =>
     .join('\n')
     .replaceAll('\\\n', '');
 
+/** The changelog's earlier entries cite the manuals of their own releases. */
+const current = (file) => (file === 'debian/changelog' ? read(file).split('\n -- ')[0] : read(file));
+
 /** A file's text, with adjacent C string literals joined. */
-const source = (file) => read(file).replace(/"[\s\\]*\n\s*"/g, '');
+const source = (file) => current(file).replace(/"[\s\\]*\n\s*"/g, '');
 
 function check(sources, find, valid) {
   const cited = sources.flatMap((file) => find(file).map((item) => [file, item]));
@@ -53,7 +56,7 @@ test('pages cited by messages, comments and packaging exist', () => {
 test("pages cited by the doctor's remedies and the changelog exist", () => {
   const remedies = (file) => captures(read(file), /\bSEE\(\s*"([^"]+)"/g).map((page) => `docs/operating/${page}`);
   check(files.filter((file) => file.endsWith('.c')), remedies, resolves);
-  const installed = (file) => captures(read(file), /\/usr\/share\/doc\/florin\/(\S+\.md)/g).map((page) => `docs/${page}`);
+  const installed = (file) => captures(current(file), /\/usr\/share\/doc\/florin\/(\S+\.md)/g).map((page) => `docs/${page}`);
   check(['debian/changelog'], installed, resolves);
 });
 
