@@ -90,13 +90,14 @@ int follow_lead(struct survivor *s, const struct recover_options *o, struct seed
     /* A generation is a time in ms. Two survivors that are told to lead in the same millisecond
      * must not get the same generation, so each adds its rank among the members. */
     seed.generation = roundup(seed.generation, (uint64_t)CONFIG_MEMBERS_MAX) + rank;
+    /* The level decides what the last entry holds, and both logs must end alike. */
+    seed.feature_level = MAX(seed.feature_level, s->tried.feature_level);
 
     struct seed end = seed;
 
     end.identity.node_id = LEAD_LOG_ID;
     end.index = s->last_index;
     end.term = s->last_term;
-    end.feature_level = MAX(seed.feature_level, s->tried.feature_level);
     memcpy(end.head, s->tried.head, sizeof end.head);
     for (size_t i = 0; i < o->n_others; i++) {
         if (reach_back(s, &o->others[i], &end, fault) != 0) {
