@@ -146,7 +146,7 @@ static bool shares_refunds_period(struct model *m, enum limit_period period)
            (m->notes[seq - 1].regained_in & 1U << period) == 0;
 }
 
-/* Whether the newest record refunds a stake whose retake was a loss of this very period. */
+/* Whether the newest record refunds a stake whose retake at level 10 was a loss of this period. */
 static bool regains(struct model *m, enum limit_period period)
 {
     const struct m_note *note = &m->notes[m->seq - 1];
@@ -156,7 +156,7 @@ static bool regains(struct model *m, enum limit_period period)
         const struct m_note *retake = &m->notes[r->seq - 1];
 
         if (r->verdict == VERDICT_APPLIED && retake->subject_seq == note->subject_seq) {
-            return (retake->lost_again_in & 1U << period) != 0 &&
+            return r->seq > m->level_9_seq && (retake->lost_again_in & 1U << period) != 0 &&
                    retake->periods[period] == note->periods[period];
         }
     }
