@@ -1,5 +1,6 @@
 /* Lines that change players, providers, gateways and keys. */
 
+#include "statemachine/types/dialect/settings.h"
 #include "tests/scenarios/run.h"
 
 static bool enough(struct run *r, const struct words *w, int need)
@@ -175,6 +176,12 @@ bool run_policy(struct run *r, struct words *w, struct command *c)
             c->sets |= SET_DISABLED;
             c->disabled = strcmp(value, "yes") == 0;
             known = c->disabled || strcmp(value, "no") == 0;
+        } else if (strcmp(name, "dialect") == 0) {
+            struct dialect_change change = {.to = {.name = slice_of(value), .deadline_ms = 1000}};
+
+            bytes_clear(&r->payload);
+            dialect_change_encode(&change, &r->payload);
+            c->payload = (struct slice){(const char *)r->payload.base, r->payload.len};
         } else if (strcmp(name, "currencies") == 0) {
             c->sets |= SET_CURRENCIES;
             c->n_currencies = split(text, c->currencies, CURRENCIES_PER_PLAYER);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
+import { moneyOf } from '../support/money.js';
 import { Evolution } from '../support/providers/evolution.js';
 import { staffOf } from '../support/providers/staff.js';
 
@@ -183,6 +184,21 @@ test('game-wise settlement pays one credit in a round, and any promotion', async
     await client.debit({ ...w, round: 'next' }, 'c', 1);
     await expect(client.credit({ ...w, round: 'next' }, 'c', 5), 'OK', balance + 5);
   }
+});
+
+test('a credit for a voided bet is held, and the stake that its release takes is not open', async () => {
+  const w = await evolution.newWallet();
+  const { send, read, release } = moneyOf(cluster);
+  const openStakes = async () => Number((await read('reports/liability?currency=EUR')).rows.at(-1).open_stakes);
+  const newest = async (type) => (await read(`players/${w.player}/transactions?type=${type}&limit=1`)).transactions[0].id;
+  const before = await openStakes();
+  await expect(evolution.debit(w, w.session, 50), 'OK', 50);
+  assert.equal(await openStakes(), before + 50);
+  await send('platform', `transactions/${await newest('bet')}/void`, { provider: evolution.id, player: w.player, reason: 'stuck' });
+  await expect(evolution.credit(w, w.session, 800), 'OK', 100);
+  await release(w.player, await newest('win'), { provider: evolution.id });
+  await expect(evolution.balance(w), 'OK', 850);
+  assert.deepEqual([await openStakes(), await staff.openRounds(w)], [before, []]);
 });
 
 test('the ledger verifies', () => staff.verify());
