@@ -141,6 +141,7 @@ test('without a quorum every dialect asks for a retry, and no secret shows anywh
   const loud = await create(Slotegrator, { http_errors: true });
   const w = await hub88.newWallet();
   const live = await evolution.launch(w);
+  for (const client of [slotegrator, beexar, loud]) await client.launch(w);
   const survivor = await cluster.leader();
   await survivor.request('operator', 'GET', '/v1/keys'); // it has applied the set-up
   const others = cluster.nodes.filter((node) => node !== survivor);
