@@ -125,6 +125,19 @@ test('chargebacks and refunds show their whole amount, debt included', async () 
   await assertFunds('bob', 350, 350, 0);
 });
 
+test('a deposit that was refunded can still be charged back, once', async () => {
+  await cluster.addPlayer('refunded');
+  await cards.deliver(payment('pi_refunded', 'refunded', 10000));
+  await cards.deliver(refund('re_refunded', 'pi_refunded', 10000));
+  const deposit = () => tab.open('transaction', { id: 'pi_refunded', gateway: 'cards' });
+  await deposit();
+  assert.equal(await tab.button('Book refund').count(), 0);
+  await tab.perform('Book chargeback', { Reference: 'dp_refunded', Reason });
+  await assertFunds('refunded', 0, 0, 100);
+  await deposit();
+  assert.equal(await tab.button('Book chargeback').count(), 0);
+});
+
 test('a card payment that a limit rejected leads to its assignment or refund', async () => {
   await cluster.addPlayer('capped');
   const limits = [{ kind: 'deposit', period: 'day', currency: 'EUR', amount: '10' }];

@@ -222,13 +222,19 @@ export const returnPayout = (withdrawal) => perform({
 /**
  * An upper bound: a partly reversed chargeback is left out. The ledger checks the exact amount.
  * @param {Entry} deposit
+ * @param {string[]} types The entries that count against it.
  */
-function returnable({ amount, related = [] }) {
+function returnable({ amount, related = [] }, types = ['chargeback', 'refund']) {
   const taken = related.filter(({ type, outcome, reversed_by, lifecycle = 'debited' }) =>
-    ['chargeback', 'refund'].includes(type) && outcome === 'applied' && !reversed_by &&
-      lifecycle === 'debited');
+    types.includes(type) && outcome === 'applied' && !reversed_by && lifecycle === 'debited');
   return sum([amount, ...taken.map((entry) => negate(requestedOf(entry)))]);
 }
+
+/**
+ * A bank can dispute a payment that was refunded.
+ * @param {Entry} deposit
+ */
+export const disputable = (deposit) => returnable(deposit, ['chargeback']);
 
 const TAKE_BACKS = {
   chargeback: 'Takes a disputed deposit back. What the player cannot pay becomes debt.',
@@ -244,6 +250,7 @@ const TAKE_BACKS = {
 export async function takeBack(deposit, type) {
   const { id: original, player, gateway = '', currency } = deposit;
   const left = returnable(deposit);
+  const most = type === 'chargeback' ? disputable(deposit) : left;
   return perform({
     title: `Book ${type}`,
     effect: TAKE_BACKS[type],
@@ -253,14 +260,14 @@ export async function takeBack(deposit, type) {
     fields: [
       await noticesOn(type, deposit),
       div('fields',
-        amountField(editableAmount(left)),
+        amountField(editableAmount(toUnits(left) > 0n ? left : most)),
         field('Reference', input('id', { required: true, maxlength: 128 }),
           `The gateway’s ID of the ${type}.`)),
       reasonField(),
     ],
     async prepare({ id, amount: typed, reason }) {
       if (id === original) throw new Error(`That is the deposit’s ID. Enter the ${type}’s own.`);
-      const amount = amountUpTo(typed, left, currency, 'left of this deposit');
+      const amount = amountUpTo(typed, most, currency, 'left of this deposit');
       const body = { id, player, currency, gateway, original, amount, reason };
       return { call: { method: 'POST', path: `/${type}s`, body }, ...await describeOn(type, deposit, body) };
     },
