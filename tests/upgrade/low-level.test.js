@@ -62,14 +62,17 @@ test('a node that 1.2.0 restored as closed at level 2 stays closed until it is o
   await cluster.ok('provider', 'POST', '/v1/bets', bet('b'));
 });
 
-test('1.2.0 merges a duplicate player of 0.3.0 after the automatic raise, as verify says', async (t) => {
+test('1.2.0 merges a duplicate player of 0.3.0 after the automatic raise, as verify and the raise to level 10 say', async (t) => {
   const site = await openFixture(t, '0.3.0/contained');
   const { home } = site;
   await site.start();
   await assertFails(home.ctl('verify', ...PATIENT), /go back to 1\.2\.0/);
+  const raise = (shard) => site.shards[shard].ctl('cluster', 'upgrade', '--yes', '--without-sessions', 'demo', '--shard', shard, ...PATIENT);
+  for (const shard of ['s2', 'home']) await assertFails(raise(shard), /nothing was changed.*player twin.*go back to 1\.2\.0/);
   await restartAll(site.nodes, OLD);
   await oldCtl(home, 'shard', 'merge', 'twin', '--reason', 'restore', ...PATIENT);
   await restartAll(site.nodes, NEW);
   await home.ctlOk('verify', ...PATIENT);
   assert.equal(Number((await home.ok('platform', 'GET', '/v1/players/twin/balances')).balances[0].balance), 170);
+  assert.match((await raise('home')).stdout, /feature_level +10/);
 });
