@@ -1,7 +1,9 @@
 // Sites that run 1.2.0 below feature level 9, and the way back to 1.2.0 after the automatic raise.
 // tests/stored has the data of the releases before it.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
+import { createServer } from 'node:http';
 import { test } from 'node:test';
 
 import { assertFails, PATIENT } from '../e2e/restore/support.js';
@@ -50,6 +52,33 @@ test('no rolling restart begins at level 8, but a majority raises the level afte
   const ledger = await cluster.ledger();
   await restartAll(cluster.nodes, OLD);
   assertExtends(ledger, await cluster.ledger(), 'ledger');
+});
+
+// Level 9 is older than 1.2.0, so the level alone does not show such a member. A proxy reports its version.
+test('no rolling restart begins while a member is older than 1.2.0', async (t) => {
+  const cluster = await startCluster();
+  t.after(() => cluster.stop());
+  let version;
+  const endpoints = await Promise.all(cluster.nodes.map(async (node) => {
+    const proxy = createServer(async (request, response) => {
+      const { status, body, text } = await node.request('operator', 'GET', request.url);
+      const member = body?.members?.find(({ id }) => id === 3);
+      if (member?.version) member.version = version;
+      response.writeHead(status).end(member ? JSON.stringify(body) : text);
+    });
+    await once(proxy.listen(node.port + 20, '127.0.0.1'), 'listening');
+    t.after(() => proxy.close());
+    return `http://127.0.0.1:${node.port + 20}`;
+  }));
+  const roll = () => cluster.ctl('cluster', 'rolling-restart', '--restart-command', 'touch restarted; false', '--endpoints', endpoints.join(), ...PATIENT);
+  await waitFor('every version', async () => (await statusOf(await cluster.leader())).members.every((member) => member.version));
+
+  for (version of ['1.0.0', '1.1.0']) {
+    await assertFails(roll(), new RegExp(`node 3 runs version ${version}, so no node was restarted. First upgrade to 1.2.0`));
+    assert.ok(!existsSync(cluster.path('restarted')));
+  }
+  for (version of ['1.2.0', '1.10.0']) await assertFails(roll(), /the command ended with 1/);
+  assert.ok(existsSync(cluster.path('restarted')));
 });
 
 test('a node that 1.2.0 restored as closed at level 2 stays closed until it is opened', async (t) => {
