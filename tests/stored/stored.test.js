@@ -1,11 +1,13 @@
 // This build opens what each earlier release has stored. It needs neither those releases nor the git history.
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { test } from 'node:test';
 
-import { verify } from '../e2e/archive/support.js';
+import { files, verify } from '../e2e/archive/support.js';
 import { startReceiver } from '../e2e/events/publisher.js';
 import { assertFails, PATIENT, plan, restoreNode } from '../e2e/restore/support.js';
+import { BUILD } from '../e2e/support/cluster.js';
 import { fakeDisks } from '../e2e/support/disk.js';
 import { send } from '../e2e/support/http.js';
 import { startPostgres } from '../e2e/support/postgres.js';
@@ -15,8 +17,9 @@ import { NEWEST_LEVEL } from '../e2e/support/version.js';
 import { assertExtends, statusOf } from '../upgrade/support.js';
 import { openFixture } from './fixture.js';
 import { WEBHOOK_PORT } from './ports.js';
+import { archiveAndUpload } from './remote.js';
 
-const SITES = [...readdirSync(STORED).filter((name) => /^\d/.test(name)).map((release) => `${release}/site`), '0.3.0/merged'];
+const SITES = [...readdirSync(STORED, { recursive: true }).sort().flatMap((path) => /^.*\/site(?=\.tar\.zst$)/.exec(path) ?? []), '0.3.0/merged'];
 const DAY_MS = 86_400_000;
 
 // Messages may be reworded. What a new entry says also depends on its time, and on the audit events before it.
@@ -156,6 +159,25 @@ for (const release of ['0.3.0', '0.4.0', '0.5.0', '1.2.0']) {
     const [source, identity] = [site.path('archive'), ['--identity', site.path('age.key')]];
     await restore(site, release === '0.3.0' ? await plan(site.home, source, ...identity) : { source, path: site.path('plan') }, ...identity);
     await assertReopens(site);
+  });
+}
+
+// The run without the note shows that nothing else makes a base due.
+for (const hasNote of [true, false]) {
+  test(`1.2.0: the archiver takes ${hasNote ? 'a new base for the loss in' : 'no new base without'} lost.json`, async (t) => {
+    const site = await openFixture(t, '1.2.0/lost');
+    const [base] = files(site.path('archive'), 'base');
+    const note = join(base, '../../lost.json');
+    const lostIndex = JSON.parse(readFileSync(note, 'utf8')).index;
+    if (!hasNote) rmSync(note);
+    utimesSync(base, new Date(), new Date()); // an old base would be due anyway
+    await site.start();
+    const { code, stderr } = await archiveAndUpload(join(BUILD, 'florinctl'), site.home.env, site.path(''));
+    assert.equal(code, 0, stderr);
+    const coversLoss = files(site.path('remote'), 'base').map((path) => parseInt(basename(path), 10) >= lostIndex);
+    assert.deepEqual(coversLoss, hasNote ? [false, true] : [false]);
+    const point = await verify(site.home, site.path('remote'), '--identity', site.path('age.key'));
+    assert.deepEqual([point.code, point.hash], [0, site.expected.shards.home.ledger.at(-1).hash], point.stderr);
   });
 }
 
