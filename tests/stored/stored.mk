@@ -1,7 +1,7 @@
 .PHONY: stored-test stored-record
 
 stored-test: $(BINARIES) $(NPM_TOOLS) $(SLOW_DISK) ## open the data that each earlier release has written
-	@BUILD=$(BUILD) tests/run.sh stored tests/stored/stored.test.js
+	@BUILD=$(BUILD) tests/run.sh stored $(wildcard tests/stored/*.test.js)
 
 stored-record: $(NPM_TOOLS) ## write the missing fixtures of RELEASE= with that release's own programs
 	@JOBS=$(JOBS) tests/stored/record/record.sh $(BUILD) $(RELEASE)

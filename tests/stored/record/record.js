@@ -1,29 +1,32 @@
 // Writes the fixtures of the releases that are named on the command line. See record.sh.
 //
-// A fixture is a packed folder. It has a killed node for each shard, and what the release's tools made
-// of them. Its expected.json has the ledgers, and two lists of requests with their responses:
+// A fixture is a packed folder. Except for those of deployment.js, it has a killed node for each
+// shard, and what the release's tools made of them. Its expected.json has the ledgers, and two
+// lists of requests with their responses:
 // - `reads`, which the release itself answered;
 // - `business`, which finishes what the release left open. 1.2.0 answered those at level 9, while the
 //   cases in business.js asserted the results.
 import assert from 'node:assert/strict';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-import { newKey } from '../../e2e/archive/support.js';
+import { files, newKey } from '../../e2e/archive/support.js';
 import { newSecret, startReceiver } from '../../e2e/events/publisher.js';
 import { openCashier } from '../../e2e/shards/cashier.js';
 import { fakeClock } from '../../e2e/support/clock.js';
 import { ROOT } from '../../e2e/support/cluster.js';
 import { startPostgres } from '../../e2e/support/postgres.js';
 import { randomPlay } from '../../e2e/support/random-play.js';
-import { seededRandom } from '../../e2e/support/util.js';
+import { seededRandom, waitFor } from '../../e2e/support/util.js';
 import { runPass } from '../../upgrade/workload.js';
 import { WEBHOOK_PORT } from '../ports.js';
+import { archiveAndUpload, RCLONE_CONFIG } from '../remote.js';
 import { createDuplicates, eventCursor, merged, ofLevel2, ofLevel3, ofMoney, ofStaff, ordinary, repair, reportCursor } from './business.js';
+import { helmValues, playbooks } from './deployment.js';
 import { moneyCases as money4 } from './money-0.4.0.js';
 import { moneyCases as money5 } from './money-0.5.0.js';
 import { moneyCases as money6 } from './money-0.6.0.js';
-import { createShard, Folder, mustRun, Site } from './site.js';
+import { createShard, Folder, mustRun, programOf, Site } from './site.js';
 
 /** A tool runs before the open business begins. It may return what it does afterwards. */
 async function archive({ home, folder, release }) {
@@ -140,6 +143,32 @@ async function empty(release, file) {
   await folder.pack(file, { id: cluster.id, keys: cluster.keys });
 }
 
+/** The remote has lost a segment. The archiver has noted that, but could take no new base, because the node was killed. */
+async function withLostSegment(release, file) {
+  const site = await Site.start(release, 1);
+  const { home, folder } = site;
+  const upload = (env) => archiveAndUpload(programOf(release, 'florinctl'), { ...home.env, ...env }, folder.dir);
+  writeFileSync(folder.path('archive.pub'), (await newKey(folder)).recipient);
+  writeFileSync(folder.path('rclone.conf'), RCLONE_CONFIG);
+  for (const player of ['ann', 'bob']) {
+    await home.addPlayer(player, '100');
+    const { code, stderr } = await upload();
+    assert.equal(code, 0, stderr);
+  }
+  rmSync(files(folder.path('remote'), 'log').at(-1));
+  // The archiver starts only beside a running node, so this rclone holds its first listing until the kill.
+  const held = home.path('held');
+  const wrapper = `#!/bin/sh\n[ "$1" != lsjson ] || until [ -s ${held} ]; do touch ${held}; sleep 0.1; done\nPATH=\${PATH#*:} exec rclone "$@"\n`;
+  writeFileSync(home.path('rclone'), wrapper, { mode: 0o755 });
+  const finding = upload({ PATH: `${home.dir}:${process.env.PATH}` });
+  await waitFor('a listing', () => existsSync(held));
+  const expected = await keep(site);
+  writeFileSync(held, 'released');
+  assert.match((await finding).stderr, /the remote lacks 1 uploaded file/);
+  await site.stop();
+  await folder.pack(file, expected);
+}
+
 const LATER = [ordinary, ofStaff, reportCursor, eventCursor];
 const FIXTURES = {
   '0.1.0/site': withOpenBusiness(1, [ordinary]),
@@ -153,12 +182,17 @@ const FIXTURES = {
   '0.3.0/contained': withDuplicate(true),
   '0.4.0/site': withOpenBusiness(2, [...LATER, ofMoney(money4, '100')], [archive, exportTables, publish]),
   '0.5.0/site': withOpenBusiness(2, [...LATER, ofMoney(money5, '100')], [archive]),
+  '0.5.0/helm': helmValues,
   '0.6.0/site': withOpenBusiness(2, [...LATER, ofMoney(money6)]),
   '0.7.0/site': withOpenBusiness(1, LATER),
+  '0.7.0/playbooks': playbooks({ restores: false }),
   '0.8.0/site': withOpenBusiness(1, LATER),
+  '0.8.0/playbooks': playbooks({ restores: true }),
+  '0.9.0/playbooks': playbooks({ restores: true }),
   '1.0.0/site': withOpenBusiness(1, LATER),
   '1.2.0/site': withOpenBusiness(1, LATER, [archive, exportTables, publish]),
   '1.2.0/empty': empty,
+  '1.2.0/lost': withLostSegment,
 };
 
 for (const [name, record] of Object.entries(FIXTURES)) {

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/../../.."
 
-# 0.9.0 and 1.1.0 store what the release before them does.
+# 1.1.0 stores what 1.0.0 does.
 declare -A commits=(
     [0.1.0]=1e3017b3eb6cb8108c362628a98f9f6051786581
     [0.2.0]=b9f931a49dc6777b7c297321447b8089336c3977
@@ -15,6 +15,7 @@ declare -A commits=(
     [0.6.0]=627779e796fa59c901643a5b96e088bf1e385e5d
     [0.7.0]=14531eabfd3773a1703e2af541b76dc84af4519b
     [0.8.0]=221afbc737d37292fc3eeaa2739db4097e744a5f
+    [0.9.0]=40e076a91cfdc4a3367913cad6f1aa484632060a
     [1.0.0]=793aa8e66c546c3e39494fd9712c77d972029fb4
     [1.2.0]=a6d27422cd03590543fc304425952217a67bc617
 )
@@ -25,8 +26,10 @@ shift
 # 1.2.0 finishes the open business of every fixture.
 for release in 1.2.0 "$@"; do
     tree=$build/release-$release
-    [ ! -e "$tree/.built" ] || continue
     mkdir -p "$tree"
+    # The playbooks link to the alert rules.
+    [[ $release != 0.[789].0 ]] || git archive "${commits[$release]}" docs/monitoring | tar -x -C "$tree"
+    [ ! -e "$tree/.built" ] || continue
     git archive "${commits[$release]}" Makefile statemachine consensus api node cluster-config | tar -x -C "$tree"
     env -u MAKEFLAGS make -s -C "$tree" -j"${JOBS:-2}" BUILD=build DEV= LTO= SANITIZE= DEFINES= \
         OPTIMIZE=-O0 WARNINGS=-w all >/dev/null

@@ -12,7 +12,8 @@ import { statusOf, until } from '../../upgrade/support.js';
 import { BASE_PORTS } from '../ports.js';
 
 export const PATIENT = ['--timeout', '90s'];
-const programOf = (release, name) => join(BUILD, `release-${release}/build`, name);
+export const treeOf = (release) => join(BUILD, `release-${release}`);
+export const programOf = (release, name) => join(treeOf(release), 'build', name);
 
 export async function mustRun(program, args, options) {
   const { code, stdout, stderr } = await run(program, args, options);
