@@ -288,6 +288,7 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
     }
     model_plan_fees(m, c, &fees);
     m->call.stakes_minor = stakes_of(m, c);
+    m->call.has_new_stake = m->call.stakes_minor > 0;
     for (unsigned i = 0; i < c->n_items; i++) {
         if (c->items[i].type == COMMAND_ROLLBACK) {
             model_expect_rollback(m, c, c->items[i].original);
@@ -300,7 +301,8 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
 
         model_undo(m, mark);
         run.deed.marks = NULL;
-        if (verdict_is_recorded(refused->verdict) && m->phase != CLUSTER_OPEN) {
+        if (verdict_is_recorded(refused->verdict) &&
+            (m->phase != CLUSTER_OPEN || refused->record.seq == 0)) {
             model_decline(m, &run.deed, refused->verdict, refused);
         } else if (verdict_is_recorded(refused->verdict)) {
             model_write_down(m, &run.deed, refused->verdict, refused);

@@ -475,6 +475,9 @@ static bool stays_payable(struct model *m, const struct deed *d, enum verdict ve
     if (m->call.staff && c->gateway.len > 0) {
         return true;
     }
+    if (c->negative && c->type == COMMAND_ADJUST) {
+        return m->level_10 && (m->call.has_fees || m->call.has_held_fees);
+    }
     if (takes_back_deposit(c->type)) {
         return m->call.type == COMMAND_PAYMENT || model_principal(m, c->gateway)->policy.shared_ids;
     }

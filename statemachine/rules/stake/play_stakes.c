@@ -13,7 +13,7 @@
 static void clear(struct play_stakes *play)
 {
     play->n_standing = play->n_returned = play->n_voided = 0;
-    play->has_unnamed_payment = false;
+    play->has_unnamed_payment = play->has_voided_win = false;
 }
 
 static void add_bet(const struct state *s, struct entry_ref *bet, struct play_stakes *play)
@@ -54,7 +54,8 @@ bool play_stakes_read(const struct state *s, const struct record *member, struct
     TRY(state_round, s, member->principal, member->player, member->round, &round);
     related_open(&related, s, member->principal, member->player);
     related_seek(&related, INDEX_ROUND, member->round);
-    if (round.leg.since != 0 && member->seq >= round.leg.since) {
+    play->is_current = round.leg.since != 0 && member->seq >= round.leg.since;
+    if (play->is_current) {
         related.after_seq = round.leg.since - 1;
     }
     while (related_next(&related, &entry.record) && ++n <= PLAY_RECORDS_MAX) {
@@ -66,10 +67,10 @@ bool play_stakes_read(const struct state *s, const struct record *member, struct
 
             result_until = is_result(r) ? MAX(result_until, until) : result_until;
             play->has_unnamed_payment |= related.rolled_by == 0 && is_unnamed_payment(r);
+            play->has_voided_win |= stake_win_is_voided(s, r);
             continue;
         }
-        if (has_bet && related.after_seq == 0 &&
-            (r->seq < result_until || r->seq == round.leg.since)) {
+        if (has_bet && !play->is_current && (r->seq < result_until || r->seq == round.leg.since)) {
             if (r->seq > member->seq) {
                 break;
             }

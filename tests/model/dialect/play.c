@@ -234,6 +234,7 @@ void model_play(struct model *m, const struct command *c, struct outcome *o)
     }
     for (unsigned i = 0; i < p.steps.n; i++) {
         m->call.stakes_minor += model_step_stake(m, &p.c, &p.steps.at[i]);
+        m->call.has_new_stake |= model_step_is_new_stake(m, &p.c, &p.steps.at[i]);
         m->call.has_win |= p.steps.at[i].type == COMMAND_WIN;
         if (p.steps.at[i].type == COMMAND_ROLLBACK && p.steps.at[i].reference.len == 0) {
             model_expect_rollback(m, &p.c, p.steps.at[i].target);

@@ -81,6 +81,13 @@ int64_t model_step_stake(struct model *m, const struct command *c, const struct 
     return step->type == COMMAND_BET && amount.fits ? amount.minor : 0;
 }
 
+bool model_step_is_new_stake(struct model *m, const struct command *c, const struct play_step *step)
+{
+    return model_step_stake(m, c, step) > 0 &&
+           model_transaction(m, c->principal, c->player, step->id)->seq == 0 &&
+           referenced(m, c, step)->len == 0;
+}
+
 static void to_native(struct model *m, const struct command *c, const struct play_step *step,
                       struct amount amount, struct command *native)
 {

@@ -23,6 +23,8 @@ struct m_step {
 /* play_step.c: `c` is the play with its player, currency, game and session filled in. */
 /* In minor units; 0 unless it is a bet. */
 int64_t model_step_stake(struct model *m, const struct command *c, const struct play_step *step);
+bool model_step_is_new_stake(struct model *m, const struct command *c,
+                             const struct play_step *step);
 void model_play_step(struct model *m, const struct command *c, const struct play_step *step,
                      struct m_step *out);
 

@@ -16,6 +16,21 @@ static const struct record *undone_by(struct model *m, const struct command *c,
     return original != NULL && transaction_of(m, original)->rolled_by == 0 ? original : NULL;
 }
 
+static bool has_voided_fee(struct model *m, const struct record *of)
+{
+    if (!m->level_10 || of == NULL) {
+        return false;
+    }
+    for (const struct record *r = newest_of(m, of->player); r != NULL; r = older_than(m, r)) {
+        if (r->type == COMMAND_ADJUST && r->debit.kind == ACCOUNT_PLAYER &&
+            m->notes[r->seq - 1].call_seq == m->notes[of->seq - 1].call_seq &&
+            transaction_of(m, r)->rolled_by != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static int64_t amount_of(struct model *m, const struct command *c, const struct command_item *item)
 {
     uint8_t scale = model_currency(m, c->currency)->scale;
@@ -118,12 +133,13 @@ static wide_sum stake_from(struct pot *pot, wide_sum stake)
 void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees)
 {
     struct pot pot = {0};
-    wide_sum own_stakes = 0, unreturned = 0;
+    wide_sum own_stakes = 0, unreturned = 0, held = 0;
     unsigned fee = 0;
 
     m->call.in_doubt = false;
     for (unsigned i = 0; i < c->n_items; i++) {
-        m->call.in_doubt |= undoes_nothing(m, c, &c->items[i]);
+        m->call.in_doubt |=
+            undoes_nothing(m, c, &c->items[i]) || has_voided_fee(m, undone_by(m, c, &c->items[i]));
     }
     for (unsigned i = 0; i < c->n_items; i++) {
         const struct command_item *item = &c->items[i];
@@ -135,6 +151,7 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
         pot.adjustments += adjusted > 0 && m->call.in_doubt ? 0 : adjusted;
         unreturned += (original != NULL ? m->notes[original->seq - 1].fee_minor : 0);
         unreturned -= adjusted;
+        held += item->type == COMMAND_WIN ? amount_of(m, c, item) - gain(m, c, item) : 0;
         fee = item->negative ? i : fee;
     }
     wide_sum taken = -pot.adjustments;
@@ -142,6 +159,7 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
                   stake_is_barred(m, c, fee, own_stakes + taken);
 
     m->call.has_fees = pot_total(&pot) >= 0;
+    m->call.has_held_fees = !m->call.has_fees && pot_total(&pot) + held >= 0;
     m->call.returns_fees = unreturned <= 0;
     for (unsigned i = 0; i < c->n_items; i++) {
         fees->paid_minor[i] = barred ? (int64_t)take(&taken, pot.credits[i]) : 0;

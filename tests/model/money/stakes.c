@@ -30,6 +30,14 @@ enum hold_cause model_fate_of(struct model *m, const struct record *bet)
     return HOLD_CAUSE_STAKE_VOIDED;
 }
 
+bool model_is_voided_win(struct model *m, const struct record *r)
+{
+    const uint64_t by =
+        r->type == COMMAND_WIN && r->amount_minor > 0 ? transaction_of(m, r)->rolled_by : 0;
+
+    return by != 0 && m->records[by - 1].actor.len > 0 && !m->records[by - 1].imported;
+}
+
 /* The stake that the record has rejected or reversed, or NULL. */
 static const struct record *stake_lost_by(struct model *m, const struct record *r)
 {
@@ -90,8 +98,8 @@ enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d)
     if (win->bet.len == 0) {
         const bool needs_stake = win->round.len > 0 && win->win_kind != WIN_PROMO && d->asked > 0;
 
-        return needs_stake && m->call.stakes_minor == 0 ? model_fate_of_round(m, win)
-                                                        : HOLD_CAUSE_NONE;
+        return needs_stake && !m->call.has_new_stake ? model_fate_of_round(m, win)
+                                                     : HOLD_CAUSE_NONE;
     }
     const struct m_transaction *named = model_transaction(m, win->principal, win->player, win->bet);
     const struct record *other = model_record(m, win, win->bet);
@@ -145,7 +153,8 @@ struct m_stakes model_stakes_of_play(struct model *m, const struct record *membe
     const uint64_t since =
         model_round(m, member->principal, member->player, member->round)->leg_since;
     const bool is_current = since != 0 && member->seq >= since;
-    struct m_stakes play = {.from = is_current ? since : 1, .to = m->seq + 1};
+    struct m_stakes play = {
+        .from = is_current ? since : 1, .to = m->seq + 1, .is_current = is_current};
 
     for (uint64_t seq = 1; !is_current && seq < play.to; seq++) {
         const struct record *r = &m->records[seq - 1];
@@ -165,6 +174,8 @@ struct m_stakes model_stakes_of_play(struct model *m, const struct record *membe
             play.returned += fate == HOLD_CAUSE_STAKE_RETURNED;
         } else if (is_of_play(r, member) && model_stands(m, r)) {
             play.has_paid |= is_unnamed_win(r) || (r->type == COMMAND_SETTLE && r->bet.len == 0);
+        } else if (is_of_play(r, member)) {
+            play.has_voided_win |= model_is_voided_win(m, r);
         }
     }
     return play;
@@ -186,9 +197,7 @@ bool model_has_won(struct model *m, const struct record *bet)
     if (!model_is_stake_beside(bet, bet)) {
         return false;
     }
-    const struct m_stakes play = model_stakes_of_play(m, bet);
-
-    return play.has_paid && play.standing == 1;
+    return model_stakes_of_play(m, bet).has_paid;
 }
 
 /* ---- What reports list ---- */

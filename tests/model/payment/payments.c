@@ -310,9 +310,23 @@ int64_t model_returned(const struct model *m, const struct record *charge)
     return minor;
 }
 
+/* Level 10: the gateway has reversed the refund or chargeback that a platform reports. */
+static bool is_reversed_by_gateway(struct model *m, const struct command *c)
+{
+    if (!m->level_10 || !takes_back_deposit(c->type) || slice_equal(c->principal, c->gateway) ||
+        model_principal(m, c->gateway)->role != ROLE_GATEWAY) {
+        return false;
+    }
+    const struct m_transaction *t = model_transaction(m, c->gateway, c->player, c->id);
+    const struct record *r = model_evidence(m, t);
+
+    return matches(m, c, r) && is_players(c, r) &&
+           (t->seq == 0 || r->verdict == VERDICT_ROLLED_BACK);
+}
+
 bool model_has_tombstone(struct model *m, const struct deed *d)
 {
-    return d->own->rolled_by != 0 ||
+    return d->own->rolled_by != 0 || is_reversed_by_gateway(m, d->c) ||
            (d->c->gateway.len > 0 && model_payment(m, d->c, d->c->id, false) != NULL);
 }
 

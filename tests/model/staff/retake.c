@@ -76,8 +76,11 @@ static bool lacks_stake(struct model *m, const struct record *win, struct m_stak
             return false;
         }
         *voided = model_stakes_of_play(m, win);
-        return voided->standing == 0 &&
-               (voided->voided + voided->returned > 0 || was_held_for_stake(m, win));
+        const bool has_loss = voided->voided + voided->returned > 0;
+
+        voided->voided = voided->standing == 0 ? voided->voided : 0;
+        return voided->standing == 0 ? has_loss || was_held_for_stake(m, win)
+                                     : has_loss && was_held_for_stake(m, win);
     }
     if (bet == NULL || model_stands(m, bet)) {
         return bet == NULL;
@@ -86,9 +89,33 @@ static bool lacks_stake(struct model *m, const struct record *win, struct m_stak
         *voided = model_stakes_of_play(m, win);
     }
     if (voided->voided == 0 && model_fate_of(m, bet) == HOLD_CAUSE_STAKE_VOIDED) {
-        *voided = (struct m_stakes){bet->seq, bet->seq + 1, .voided = 1};
+        *voided = (struct m_stakes){bet->seq, bet->seq + 1, .voided = 1,
+                                    .has_voided_win = bet->round.len > 0 &&
+                                                      model_stakes_of_play(m, bet).has_voided_win};
     }
     return true;
+}
+
+static bool is_retaken(struct model *m, const struct m_stakes *play, const struct record *win,
+                       const struct record *r)
+{
+    return r->seq >= play->from && r->seq < play->to &&
+           (play->to == play->from + 1 || model_is_stake_beside(r, win)) &&
+           model_fate_of(m, r) == HOLD_CAUSE_STAKE_VOIDED;
+}
+
+/* Whether staff have also voided a win of the play, or the play may be several. */
+static bool is_doubtful(struct model *m, const struct m_stakes *play, const struct record *win)
+{
+    for (const struct record *r = newest_of(m, win->player); r != NULL; r = older_than(m, r)) {
+        const struct record *bet = model_is_voided_win(m, r) ? model_bet_of(m, r) : NULL;
+
+        if (bet != NULL && is_retaken(m, play, win, bet)) {
+            return true;
+        }
+    }
+    return play->has_voided_win ||
+           (!play->is_current && play->voided + play->returned + play->standing > 1);
 }
 
 enum verdict model_restore_stake(struct model *m, const struct command *c, uint64_t win_seq,
@@ -99,15 +126,13 @@ enum verdict model_restore_stake(struct model *m, const struct command *c, uint6
     enum verdict verdict = VERDICT_APPLIED;
 
     *is_stakeless = win.type != COMMAND_ADJUST && lacks_stake(m, &m->records[win_seq - 1], &play);
-    if (!*is_stakeless || play.voided == 0 || c->without_stake || win.win_kind == WIN_PROMO) {
+    if (!*is_stakeless || play.voided == 0 || c->without_stake || win.win_kind == WIN_PROMO ||
+        is_doubtful(m, &play, &win)) {
         return VERDICT_APPLIED;
     }
     *is_stakeless = false;
     for (uint64_t seq = play.from; seq < play.to && verdict == VERDICT_APPLIED; seq++) {
-        const struct record *r = &m->records[seq - 1];
-
-        if ((play.to == play.from + 1 || model_is_stake_beside(r, &win)) &&
-            model_fate_of(m, r) == HOLD_CAUSE_STAKE_VOIDED) {
+        if (is_retaken(m, &play, &win, &m->records[seq - 1])) {
             verdict = model_move_stake(m, c, seq, &(struct outcome){0});
         }
     }

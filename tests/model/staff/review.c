@@ -243,9 +243,11 @@ static bool void_each(struct model *m, void *context)
 
     v->last.verdict = VERDICT_APPLIED;
     for (unsigned turn = BETS; turn <= WINS; turn++) {
-        for (size_t i = 0; i < v->n && v->last.verdict == VERDICT_APPLIED; i++) {
-            const size_t at = turn == WINS && v->had_settle ? v->n - 1 - i : i;
-            const struct record *r = &m->records[v->seqs[at] - 1];
+        const size_t n = turn == FEES ? m->seq : v->n; /* a fee may name no round */
+
+        for (size_t i = 0; i < n && v->last.verdict == VERDICT_APPLIED; i++) {
+            const size_t at = turn == WINS && v->had_settle ? n - 1 - i : i;
+            const struct record *r = &m->records[turn == FEES ? i : v->seqs[at] - 1];
             const bool is_due = turn == BETS ? r->type == COMMAND_BET
                                 : turn == FEES
                                     ? is_fee_of_win(m, v, r)
