@@ -31,7 +31,7 @@ static int download(struct ctl *ctl, const char *path)
     int rc = ctl_report_fetch(ctl, path, fileno(body));
 
     if (rc == CTL_OK) {
-        rc = result_write_file(ctl, body, &(uint64_t){0});
+        rc = result_write_file(ctl, body);
     }
     fclose(body);
     return rc;

@@ -124,13 +124,8 @@ static int show(const struct ctl *ctl, const char *format, FILE *response)
     bool preview = ctl_flag(ctl, "preview");
 
     if (!preview && result_is_file(format)) {
-        uint64_t lines;
-        int rc = result_write_file(ctl, response, &lines);
-        /* A CSV file has differences if it has more than its header line. That test also works with
-         * older nodes, which write no workbooks and do not send Florin-Differences. */
-        bool differs = strcmp(format, "csv") == 0
-                           ? lines > 1
-                           : strcmp(ctl_http_header(ctl, "Florin-Differences"), "0") != 0;
+        int rc = result_write_file(ctl, response);
+        bool differs = strcmp(ctl_http_header(ctl, "Florin-Differences"), "0") != 0;
 
         return rc == CTL_OK && differs ? CTL_REFUSED : rc;
     }

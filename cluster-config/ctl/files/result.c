@@ -126,35 +126,32 @@ bool result_is_file(const char *format)
     return format != NULL && (strcmp(format, "csv") == 0 || strcmp(format, "xlsx") == 0);
 }
 
-/* Counts the lines too. */
-static int copy(FILE *from, FILE *to, uint64_t *lines)
+static int copy(FILE *from, FILE *to)
 {
     int c;
 
     while (to != NULL && (c = getc(from)) != EOF) {
         putc(c, to);
-        *lines += c == '\n';
     }
     return to == NULL || ferror(from) || fflush(to) != 0 || ferror(to)
                ? ctl_fail(CTL_UNAVAILABLE, "the output could not be written")
                : CTL_OK;
 }
 
-int result_write_file(const struct ctl *ctl, FILE *body, uint64_t *lines)
+int result_write_file(const struct ctl *ctl, FILE *body)
 {
     const char *file = ctl_output_file(ctl);
     struct ctl_partial partial;
     struct fault fault;
 
-    *lines = 0;
     if (file == NULL) {
-        return copy(body, stdout, lines);
+        return copy(body, stdout);
     }
     if (ctl_partial_begin(&partial, file, &fault) != 0) {
         return ctl_fail(CTL_USAGE, "%s", fault.text);
     }
     FILE *to = fopen(partial.path, "we");
-    int rc = copy(body, to, lines);
+    int rc = copy(body, to);
 
     if (to != NULL) {
         fclose(to);

@@ -15,7 +15,7 @@ void result_show_progress(const struct ctl *ctl, const json_t *result);
 int result_choose_format(const struct ctl *ctl, const char **format);
 bool result_is_file(const char *format); /* csv or xlsx; accepts NULL */
 
-/* Copies downloaded differences to --output or standard output, and counts their lines. */
-int result_write_file(const struct ctl *ctl, FILE *body, uint64_t *lines);
+/* Copies downloaded differences to --output or standard output. */
+int result_write_file(const struct ctl *ctl, FILE *body);
 
 #endif

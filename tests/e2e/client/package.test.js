@@ -108,8 +108,8 @@ test('writes follow the leader, spill over when it refuses, and leave reads wher
   const state = { leader: 3, full: false };
   const node = (id) => serve(t, (request, response) => {
     response.setHeader('Florin-Node', id).setHeader('Florin-Leader', state.leader);
-    // As in 0.6.0, every node passes the probe.
-    if (state.full && id === state.leader) problem(503, 'overloaded')(request, response);
+    if (request.url.startsWith('/readyz')) response.writeHead(id === state.leader ? 200 : 503).end();
+    else if (state.full && id === state.leader) problem(503, 'overloaded')(request, response);
     else response.end('{}');
   });
   const silent = await serve(t, ({ method }) => assert.equal(method, 'GET'));
@@ -130,9 +130,10 @@ test('writes follow the leader, spill over when it refuses, and leave reads wher
 test('a leader that leaves a write unanswered gets no further ones', async (t) => {
   let isFrozen = false;
   const stranded = [];
-  const node = (id) => serve(t, (_, response) => {
+  const node = (id) => serve(t, ({ url }, response) => {
     response.setHeader('Florin-Node', id).setHeader('Florin-Leader', 2);
-    if (isFrozen && id === 2) stranded.push(response);
+    if (url.startsWith('/readyz')) response.writeHead(id === 2 ? 200 : 503).end();
+    else if (isFrozen && id === 2) stranded.push(response);
     else response.end('{}');
   });
   const [follower, leader] = await Promise.all([1, 2].map(node));

@@ -87,12 +87,11 @@ function originOf(endpoint: string): string {
   return new URL(endpoint).origin;
 }
 
-/** A node of 0.6.0 or earlier ignores the query, so the headers must agree too. */
 async function leads(endpoint: string): Promise<boolean> {
   const init = { redirect: 'manual', signal: AbortSignal.timeout(LEADER_PROBE_MS) } as const;
   const response = await fetch(`${endpoint}/readyz?leader=true`, init);
   await response.arrayBuffer();
-  return response.ok && response.headers.get('Florin-Node') === (response.headers.get('Florin-Leader') ?? 'none');
+  return response.ok;
 }
 
 export class Transport {
