@@ -60,6 +60,21 @@ test('a stake that the provider has returned is not offered', async () => {
   await boss.page.keyboard.press('Escape');
 });
 
+test('the dialog says when a release takes no voided stake again', async () => {
+  await cluster.addPlayer('kai', '100');
+  const { id: bet } = await play('bets', 'kai', '50');
+  await play('wins', 'kai', '80', { bet });
+  await send('platform', 'rounds/r/void', { id: unique('void'), provider: 'demo', player: 'kai', reason: 'Stuck' });
+  await boss.open('transaction', { id: (await play('wins', 'kai', '20', { bet })).id, provider: 'demo' });
+  await boss.button('Release win').click();
+  await boss.see('takes no voided stake again', boss.dialog);
+  assert.equal(await boss.dialog.getByRole('checkbox').count(), 0);
+  await boss.fill({ Reason }, boss.dialog);
+  await boss.button('Review').click();
+  assert.deepEqual((await boss.funds()).slice(0, 2), ['Available 100.00 +20.00 120.00', 'Held 20.00 −20.00 0.00']);
+  await boss.page.keyboard.press('Escape');
+});
+
 test('a win that was rejected for good is listed, and its page says so', async () => {
   await cluster.ctlOk('provider', 'add', 'strict', '--settlement', 'checked');
   await cluster.addPlayer('lea');
