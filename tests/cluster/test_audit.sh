@@ -40,7 +40,7 @@ expect "a member that is there" already_exists "$(member code <"$run/answer")"
 call POST /v1/verify audit-7 >"$run/answer"
 expect "the node's own audit" true "$(member verified <"$run/answer")"
 "$florinctl" --endpoints "$(endpoint "$follower")" player status alice blocked >"$run/answer"
-"$florinctl" --endpoints "$(endpoint "$follower")" player status alice active >"$run/answer"
+"$florinctl" --endpoints "$(endpoint "$follower")" player unblock alice >"$run/answer"
 
 # --- read at another node -------------------------------------------------------------------------
 

@@ -164,7 +164,9 @@ call provider POST /v1/bets "$(money blocked 1)"
 refused 422 player_blocked
 call provider POST /v1/wins "$(money paid 1)"
 ok
-call platform PATCH "/v1/players/$player" '{"status":"active"}'
+call platform GET "/v1/players/$player"
+revision=$(grep -o '"revision":[0-9]*' <<<"$answer" | cut -d: -f2)
+call platform PATCH "/v1/players/$player" "{\"status\":\"active\",\"if_revision\":$revision}"
 ok
 
 say "10. A platform without user authentication of its own: the player logs in and launches."

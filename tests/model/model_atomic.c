@@ -292,6 +292,7 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
     for (unsigned i = 0; i < c->n_items; i++) {
         if (c->items[i].type == COMMAND_ROLLBACK) {
             model_expect_rollback(m, c, c->items[i].original);
+            m->call.has_new_stake = false;
         }
     }
     mark = model_try(m);

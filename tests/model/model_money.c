@@ -476,7 +476,7 @@ static bool stays_payable(struct model *m, const struct deed *d, enum verdict ve
         return true;
     }
     if (c->negative && c->type == COMMAND_ADJUST) {
-        return m->level_10 && (m->call.has_fees || m->call.has_held_fees);
+        return m->level_10 && m->call.has_credit;
     }
     if (takes_back_deposit(c->type)) {
         return m->call.type == COMMAND_PAYMENT || model_principal(m, c->gateway)->policy.shared_ids;

@@ -13,7 +13,7 @@
 static void clear(struct play_stakes *play)
 {
     play->n_standing = play->n_returned = play->n_voided = 0;
-    play->has_unnamed_payment = play->has_voided_win = false;
+    play->has_unnamed_payment = false;
 }
 
 static void add_bet(const struct state *s, struct entry_ref *bet, struct play_stakes *play)
@@ -67,7 +67,6 @@ bool play_stakes_read(const struct state *s, const struct record *member, struct
 
             result_until = is_result(r) ? MAX(result_until, until) : result_until;
             play->has_unnamed_payment |= related.rolled_by == 0 && is_unnamed_payment(r);
-            play->has_voided_win |= stake_win_is_voided(s, r);
             continue;
         }
         if (has_bet && !play->is_current && (r->seq < result_until || r->seq == round.leg.since)) {

@@ -16,7 +16,6 @@ struct play_stakes {
     unsigned n_voided;   /* by staff */
     uint64_t voided[PLAY_RECORDS_MAX];
     bool has_unnamed_payment; /* a win or a settle that names no bet stands */
-    bool has_voided_win;      /* see stake_win_is_voided */
     /* Whether it is the round's last play. An earlier one may be several plays, because a close
      * leaves no record. */
     bool is_current;

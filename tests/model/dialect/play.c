@@ -240,6 +240,9 @@ void model_play(struct model *m, const struct command *c, struct outcome *o)
             model_expect_rollback(m, &p.c, p.steps.at[i].target);
         }
     }
+    for (unsigned i = 0; i < p.steps.n; i++) {
+        m->call.has_new_stake &= p.steps.at[i].type != COMMAND_ROLLBACK;
+    }
     decide_steps(m, &p);
     if (p.rejected != NULL) {
         o->verdict = p.rejected->outcome.verdict;

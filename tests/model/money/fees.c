@@ -136,7 +136,7 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
     wide_sum own_stakes = 0, unreturned = 0, held = 0;
     unsigned fee = 0;
 
-    m->call.in_doubt = false;
+    m->call.in_doubt = m->call.has_credit = false;
     for (unsigned i = 0; i < c->n_items; i++) {
         m->call.in_doubt |=
             undoes_nothing(m, c, &c->items[i]) || has_voided_fee(m, undone_by(m, c, &c->items[i]));
@@ -145,13 +145,16 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
         const struct command_item *item = &c->items[i];
         const struct record *original = undone_by(m, c, item);
         int64_t adjusted = item->type == COMMAND_ADJUST ? gain(m, c, item) : 0;
+        const bool pays =
+            item->type == COMMAND_WIN || (item->type == COMMAND_ADJUST && !item->negative);
 
         own_stakes += item->type == COMMAND_BET ? stake_from(&pot, amount_of(m, c, item)) : 0;
         pot.credits[i] = credit(m, c, item);
         pot.adjustments += adjusted > 0 && m->call.in_doubt ? 0 : adjusted;
         unreturned += (original != NULL ? m->notes[original->seq - 1].fee_minor : 0);
         unreturned -= adjusted;
-        held += item->type == COMMAND_WIN ? amount_of(m, c, item) - gain(m, c, item) : 0;
+        held += pays ? amount_of(m, c, item) - gain(m, c, item) : 0;
+        m->call.has_credit |= pays;
         fee = item->negative ? i : fee;
     }
     wide_sum taken = -pot.adjustments;

@@ -67,9 +67,10 @@ struct m_stakes {
     uint64_t from, to;
     unsigned standing, voided, returned;
     bool has_paid; /* a win or settle stands that names no bet */
-    bool has_voided_win, is_current;
+    bool is_current;
 };
-bool model_is_voided_win(struct model *m, const struct record *r);
+/* Whether it was staff who reversed this bet, win or adjustment. */
+bool model_is_voided(struct model *m, const struct record *r);
 struct m_stakes model_stakes_of_play(struct model *m, const struct record *member);
 /* Whether `r` is a bet above zero in the round and currency of `member`. */
 bool model_is_stake_beside(const struct record *r, const struct record *member);

@@ -30,12 +30,12 @@ enum hold_cause model_fate_of(struct model *m, const struct record *bet)
     return HOLD_CAUSE_STAKE_VOIDED;
 }
 
-bool model_is_voided_win(struct model *m, const struct record *r)
+bool model_is_voided(struct model *m, const struct record *r)
 {
-    const uint64_t by =
-        r->type == COMMAND_WIN && r->amount_minor > 0 ? transaction_of(m, r)->rolled_by : 0;
+    const uint64_t by = transaction_of(m, r)->rolled_by;
 
-    return by != 0 && m->records[by - 1].actor.len > 0 && !m->records[by - 1].imported;
+    return r->verdict == VERDICT_APPLIED && by != 0 && m->records[by - 1].actor.len > 0 &&
+           !m->records[by - 1].imported;
 }
 
 /* The stake that the record has rejected or reversed, or NULL. */
@@ -174,8 +174,6 @@ struct m_stakes model_stakes_of_play(struct model *m, const struct record *membe
             play.returned += fate == HOLD_CAUSE_STAKE_RETURNED;
         } else if (is_of_play(r, member) && model_stands(m, r)) {
             play.has_paid |= is_unnamed_win(r) || (r->type == COMMAND_SETTLE && r->bet.len == 0);
-        } else if (is_of_play(r, member)) {
-            play.has_voided_win |= model_is_voided_win(m, r);
         }
     }
     return play;

@@ -89,9 +89,7 @@ static bool lacks_stake(struct model *m, const struct record *win, struct m_stak
         *voided = model_stakes_of_play(m, win);
     }
     if (voided->voided == 0 && model_fate_of(m, bet) == HOLD_CAUSE_STAKE_VOIDED) {
-        *voided = (struct m_stakes){bet->seq, bet->seq + 1, .voided = 1,
-                                    .has_voided_win = bet->round.len > 0 &&
-                                                      model_stakes_of_play(m, bet).has_voided_win};
+        *voided = (struct m_stakes){bet->seq, bet->seq + 1, .voided = 1};
     }
     return true;
 }
@@ -104,18 +102,28 @@ static bool is_retaken(struct model *m, const struct m_stakes *play, const struc
            model_fate_of(m, r) == HOLD_CAUSE_STAKE_VOIDED;
 }
 
-/* Whether staff have also voided a win of the play, or the play may be several. */
-static bool is_doubtful(struct model *m, const struct m_stakes *play, const struct record *win)
+static bool has_voided_win(struct model *m, const struct record *bet)
 {
-    for (const struct record *r = newest_of(m, win->player); r != NULL; r = older_than(m, r)) {
-        const struct record *bet = model_is_voided_win(m, r) ? model_bet_of(m, r) : NULL;
-
-        if (bet != NULL && is_retaken(m, play, win, bet)) {
+    for (const struct record *r = newest_of(m, bet->player); r != NULL; r = older_than(m, r)) {
+        if (r->type == COMMAND_WIN && model_is_voided(m, r) &&
+            slice_equal(r->principal, bet->principal) && slice_equal(r->currency, bet->currency) &&
+            (slice_equal(r->bet, bet->id) ||
+             (bet->round.len > 0 && slice_equal(r->round, bet->round)))) {
             return true;
         }
     }
-    return play->has_voided_win ||
-           (!play->is_current && play->voided + play->returned + play->standing > 1);
+    return false;
+}
+
+/* Whether staff have also voided a win, or the play may be several. */
+static bool is_doubtful(struct model *m, const struct m_stakes *play, const struct record *win)
+{
+    for (const struct record *r = newest_of(m, win->player); r != NULL; r = older_than(m, r)) {
+        if (is_retaken(m, play, win, r) && has_voided_win(m, r)) {
+            return true;
+        }
+    }
+    return !play->is_current && play->voided + play->returned + play->standing > 1;
 }
 
 enum verdict model_restore_stake(struct model *m, const struct command *c, uint64_t win_seq,

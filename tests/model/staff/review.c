@@ -38,12 +38,32 @@ static enum verdict guard_of(struct model *m, const struct command *c,
                                         : VERDICT_STALE;
 }
 
+static bool is_beside(const struct model *m, const struct record *a, const struct record *b)
+{
+    return m->notes[a->seq - 1].call_seq == m->notes[b->seq - 1].call_seq &&
+           a->verdict == VERDICT_APPLIED;
+}
+
+/* Whether the provider has rolled back something of the request that took the fee. */
+static bool may_be_returned(struct model *m, const struct record *fee)
+{
+    for (const struct record *r = newest_of(m, fee->player); r != NULL; r = older_than(m, r)) {
+        if ((r->type == COMMAND_BET || r->type == COMMAND_WIN || r->type == COMMAND_ADJUST) &&
+            is_beside(m, r, fee) && transaction_of(m, r)->rolled_by != 0 &&
+            !model_is_voided(m, r)) {
+            return fee->debit.kind == ACCOUNT_PLAYER;
+        }
+    }
+    return false;
+}
+
 static bool is_voidable(struct model *m, const struct record *r)
 {
     if (r->type != COMMAND_ADJUST) {
         return model_stands(m, r);
     }
-    return m->level_10 ? r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0
+    return m->level_10 ? r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0 &&
+                             !may_be_returned(m, r)
                        : model_win_is_held(m, r);
 }
 
@@ -218,21 +238,25 @@ static bool is_in_round(const struct record *r, const struct command *c)
            slice_equal(record_provider(r), c->provider);
 }
 
-/* Whether the record is a fee, and the request that took it has a standing win in the round. */
+/* Whether the record is a fee, and the request that took it has a standing win, and none elsewhere.
+ */
 static bool is_fee_of_win(struct model *m, const struct round_void *v, const struct record *fee)
 {
     if (!m->level_10 || fee->type != COMMAND_ADJUST || fee->debit.kind != ACCOUNT_PLAYER) {
         return false;
     }
-    for (size_t i = 0; i < v->n; i++) {
-        const struct record *r = &m->records[v->seqs[i] - 1];
+    bool has_standing = false;
 
-        if (r->type == COMMAND_WIN && model_stands(m, r) &&
-            m->notes[r->seq - 1].call_seq == m->notes[fee->seq - 1].call_seq) {
-            return true;
+    for (const struct record *r = newest_of(m, fee->player); r != NULL; r = older_than(m, r)) {
+        if (r->type != COMMAND_WIN || !is_beside(m, r, fee)) {
+            continue;
         }
+        if (!is_in_round(r, v->c) && !is_in_round(model_bet_of(m, r), v->c)) {
+            return false;
+        }
+        has_standing |= model_stands(m, r);
     }
-    return false;
+    return has_standing;
 }
 
 /* Bets and fees first: what they return helps to pay the wins back. */
