@@ -21,8 +21,10 @@ int urlencoded_decode(struct slice text, char plus, char *out, size_t most)
         if (len == most) {
             return -1;
         }
-        if (text.base[i] != '%') {
-            out[len] = text.base[i] == '+' ? plus : text.base[i];
+        if (text.base[i] == '+') {
+            out[len] = plus;
+        } else if (text.base[i] != '%') {
+            out[len] = text.base[i];
         } else if (text.len - i > 2 && sodium_hex2bin((uint8_t *)&out[len], 1, &text.base[i + 1], 2,
                                                       NULL, NULL, NULL) == 0) {
             i += 2;

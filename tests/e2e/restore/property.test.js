@@ -88,7 +88,7 @@ class History {
       await this.restoreShard(stderr.match(/on two shards.*Restore shard (\w+)/)[1], 0);
     }
     await this.site.home.ctlOk('cluster', 'open', '--force', ...PATIENT);
-    assert.deepEqual(await this.site.duplicates(), []);
+    assert.deepEqual(JSON.parse(await this.site.home.ctlOk('--json', 'shard', 'duplicates', ...PATIENT)).duplicates, []);
   }
 
   async assertOneShardEach() {
