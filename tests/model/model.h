@@ -357,7 +357,6 @@ struct model {
         wide_sum stakes_minor;  /* of all bets of an atomic command or play */
         bool has_new_stake;     /* one of those is above zero, and no repeat */
         bool has_fees;          /* an atomic command that pays as much as its adjustments take */
-        bool has_held_fees;     /* ... or would, if its credits above max_win were paid */
         bool has_credit;        /* ... or has a win or a positive adjustment */
         bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
         bool in_doubt;          /* ... or has a rollback that undoes nothing */

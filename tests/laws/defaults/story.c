@@ -7,17 +7,17 @@
 #include "statemachine/types/feed.h"
 
 static const struct style styles[] = {
-    {NATIVE, "unchecked", "", .names_bets = true, .reverses_wins = true},
-    {NATIVE, "unchecked", "", .reverses_wins = true},
-    {ATOMIC, "unchecked", "", .names_bets = true, .reverses_wins = true},
-    {ATOMIC, "unchecked", "", .reverses_wins = true},
+    {"unchecked", "", NATIVE, .names_bets = true, .reverses_wins = true},
+    {"unchecked", "", NATIVE, .reverses_wins = true},
+    {"unchecked", "", ATOMIC, .names_bets = true, .reverses_wins = true},
+    {"unchecked", "", ATOMIC, .reverses_wins = true},
     /* /v1/plays, Beexar, Slotegrator, Hub88, QTech and Evolution. */
-    {PLAY, "unchecked", "", .names_bets = true, .reverses_wins = true},
-    {PLAY, "unchecked", "first_balance", .reverses_wins = true},
-    {PLAY, "unchecked", "closes_empty_round reverses_rollbacks", .reverses_wins = true},
-    {PLAY, "checked", "", .names_bets = true, .reverses_wins = true},
-    {PLAY, "checked", "first_balance reverses_bets_only", .names_bets = true},
-    {PLAY, "once", "closes_empty_round reverses_bets_only", .names_bets = true,
+    {"unchecked", "", PLAY, .names_bets = true, .reverses_wins = true},
+    {"unchecked", "first_balance", PLAY, .reverses_wins = true},
+    {"unchecked", "closes_empty_round reverses_rollbacks", PLAY, .reverses_wins = true},
+    {"checked", "", PLAY, .names_bets = true, .reverses_wins = true},
+    {"checked", "first_balance reverses_bets_only", PLAY, .names_bets = true},
+    {"once", "closes_empty_round reverses_bets_only", PLAY, .names_bets = true,
      .has_one_win = true},
 };
 

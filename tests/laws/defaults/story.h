@@ -10,11 +10,11 @@
 enum { STORY_BETS = 2, STORY_WINS = 3 };
 
 struct style {
-    enum route route;
     const char *settlement;
     const char *flags; /* of a play */
-    bool names_bets;   /* in its wins */
-    bool has_one_win;  /* for the whole round */
+    enum route route;
+    bool names_bets;  /* in its wins */
+    bool has_one_win; /* for the whole round */
     bool reverses_wins;
 };
 

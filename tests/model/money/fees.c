@@ -133,7 +133,7 @@ static wide_sum stake_from(struct pot *pot, wide_sum stake)
 void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees)
 {
     struct pot pot = {0};
-    wide_sum own_stakes = 0, unreturned = 0, held = 0;
+    wide_sum own_stakes = 0, unreturned = 0;
     unsigned fee = 0;
 
     m->call.in_doubt = m->call.has_credit = false;
@@ -153,7 +153,6 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
         pot.adjustments += adjusted > 0 && m->call.in_doubt ? 0 : adjusted;
         unreturned += (original != NULL ? m->notes[original->seq - 1].fee_minor : 0);
         unreturned -= adjusted;
-        held += pays ? amount_of(m, c, item) - gain(m, c, item) : 0;
         m->call.has_credit |= pays;
         fee = item->negative ? i : fee;
     }
@@ -162,7 +161,6 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
                   stake_is_barred(m, c, fee, own_stakes + taken);
 
     m->call.has_fees = pot_total(&pot) >= 0;
-    m->call.has_held_fees = !m->call.has_fees && pot_total(&pot) + held >= 0;
     m->call.returns_fees = unreturned <= 0;
     for (unsigned i = 0; i < c->n_items; i++) {
         fees->paid_minor[i] = barred ? (int64_t)take(&taken, pot.credits[i]) : 0;

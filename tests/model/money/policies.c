@@ -126,15 +126,12 @@ static bool needs_session(struct model *m, const struct command *c)
         return model_lacks_session(m, c) &&
                !(m->level_3 && c->type == COMMAND_WIN && model_win_is_owed(m, c));
     }
-    const bool is_of_held = c->type == COMMAND_ADJUST && c->negative && m->call.has_held_fees;
-
-    if (acts_as_bet(m, c) && !is_of_held) {
+    if (acts_as_bet(m, c)) {
         return model_lacks_session(m, c);
     }
     /* A fee that is lent takes the player's own money, which any session or a recent bet allows. */
     struct command any = {.principal = c->principal, .player = c->player};
-    const bool lacks =
-        c->negative && (is_of_held || model_lends_fee(m, c)) && model_lacks_session(m, &any);
+    const bool lacks = c->negative && model_lends_fee(m, c) && model_lacks_session(m, &any);
 
     any.currency = c->currency;
     return lacks && !model_win_is_owed(m, &any);

@@ -168,14 +168,13 @@ static bool lacks_stake(const struct turn *t, unsigned slot, bool has_bet)
            (s->lost_stake || bet->place != 0 || side->place != 0);
 }
 
-/* Whether the void of the first bet alone would leave a win without a stake. */
+/* Whether the void of the first bet alone could leave a win without a stake. */
 static bool has_won(const struct story *s)
 {
     const struct slot *side_win = &s->slots[SIDE_WIN];
     const unsigned place = s->slots[BET].place;
 
-    return stands(&s->slots[WIN]) ||
-           (stands(side_win) && is_in_play(s, side_win, place) && standing_stakes(s, place) == 1);
+    return stands(&s->slots[WIN]) || (stands(side_win) && is_in_play(s, side_win, place));
 }
 
 /* What the release of a win does first. */
@@ -183,8 +182,10 @@ static void retake(struct turn *t, unsigned win)
 {
     struct story *s = t->story;
     const unsigned place = s->slots[win].place;
+    const struct slot *other = &s->slots[WIN + SIDE_WIN - win];
 
-    if (win == SIDE_WIN && standing_stakes(s, place) > 0) {
+    if ((other->reversed && other->by_staff) ||
+        (win == SIDE_WIN && standing_stakes(s, place) > 0)) {
         return;
     }
     for (unsigned slot = BET; slot <= SIDE_BET; slot += SIDE_BET - BET) {
