@@ -20,14 +20,7 @@ struct reviews {
 
 static void require(const struct reviews *all, bool ok, uint64_t other_seq, const char *why)
 {
-    const struct record *r = &all->now;
-
-    if (!ok) {
-        anomaly_tell(all->k, ANOMALY_BROKEN_RULE, NOBODY, NOBODY, other_seq, r->seq,
-                     "%s %.*s of %.*s is %s: %s", command_type_name(r->type), (int)r->id.len,
-                     r->id.base, (int)r->principal.len, r->principal.base, verdict_code(r->verdict),
-                     why);
-    }
+    check_require(all->k, &all->now, ok, other_seq, why);
 }
 
 /* All zero if there is no such entry. */

@@ -62,4 +62,16 @@ void check_disputes(struct checking *k); /* after check_bonuses */
 void check_order(struct checking *k);
 void check_reads(struct checking *k);
 
+/* Reports that the record breaks a rule, unless `ok`. */
+static inline void check_require(struct checking *k, const struct record *r, bool ok,
+                                 uint64_t other_seq, const char *why)
+{
+    if (!ok) {
+        anomaly_tell(k, ANOMALY_BROKEN_RULE, NOBODY, NOBODY, other_seq, r->seq,
+                     "%s %.*s of %.*s is %s: %s", command_type_name(r->type), (int)r->id.len,
+                     r->id.base, (int)r->principal.len, r->principal.base, verdict_code(r->verdict),
+                     why);
+    }
+}
+
 #endif
