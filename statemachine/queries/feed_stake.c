@@ -6,21 +6,22 @@
 
 #include "statemachine/state/settlement.h"
 
-/* Whether a win that preceded the rejected bet still stands: 1, 0 or -1. */
+/* Whether a win that preceded the rejected bet, or the tombstone of its bet, still stands: 1, 0 or
+ * -1. */
 static int has_early_win(const struct state *s, const struct record *bet, struct fault *fault)
 {
     struct round round = {.unnamed_wins = 0};
     uint64_t wins;
 
     if (settlement_early_wins(s, bet, &wins, fault) != 0 ||
-        (bet->round.len > 0 &&
+        (bet->type == COMMAND_BET && bet->round.len > 0 &&
          state_round(s, bet->principal, bet->player, bet->round, &round, fault) < 0)) {
         return -1;
     }
     return wins > 0 || round.unnamed_wins > 0;
 }
 
-/* Whether the win stands, while a bet that it names does not: 1, 0 or -1. */
+/* Whether the win stands, while a bet that it needs does not: 1, 0 or -1. */
 static int stands_alone(const struct state *s, const struct record *win, struct fault *fault)
 {
     struct transaction row = {0};
@@ -33,7 +34,11 @@ static int stands_alone(const struct state *s, const struct record *win, struct 
     }
     const int rc = settlement_find_bet(s, ids, win, &bet, fault);
 
-    return rc < 0 ? -1 : row.rolled_by == 0 && (rc == 0 || bet.transaction.rolled_by != 0);
+    if (rc < 0) {
+        return -1;
+    }
+    return row.rolled_by == 0 &&
+           (rc == 0 || bet.transaction.rolled_by != 0 || win_awaits_voided_play(&row));
 }
 
 static bool may_be_marked(const struct feed_entry *entry)
@@ -41,7 +46,8 @@ static bool may_be_marked(const struct feed_entry *entry)
     const struct record *r = &entry->record;
 
     if (r->verdict != VERDICT_APPLIED) {
-        return r->type == COMMAND_BET || record_is(r, CATEGORY_UNPAID);
+        return r->type == COMMAND_BET || r->verdict == VERDICT_TOMBSTONE ||
+               record_is(r, CATEGORY_UNPAID);
     }
     return r->type == COMMAND_WIN_RELEASE ||
            (r->type == COMMAND_WIN && entry->context.settle_seq != 0);
@@ -63,7 +69,8 @@ int feed_describe_stakeless(const struct state *s, const struct record *subject,
     if (record_is(r, CATEGORY_UNPAID)) {
         rc = own.rolled_by == 0;
     } else if (own.lacks_stake) {
-        rc = r->type == COMMAND_BET ? has_early_win(s, r, fault) : stands_alone(s, subject, fault);
+        rc = r->verdict != VERDICT_APPLIED ? has_early_win(s, r, fault)
+                                           : stands_alone(s, subject, fault);
     }
     entry->context.lacks_stake = own.lacks_stake;
     entry->context.needs_review = rc == 1;

@@ -50,12 +50,14 @@ void settlement_add_win(struct state *s, struct entry_ref *bet)
     state_put_transaction(s, bet->ids, bet->record.id, &bet->transaction);
 }
 
-/* The key of a bet's early wins, from the bet or from one of its wins. It ends with the currency,
- * which sets it apart from the key of a dialect's reference in the same table. */
+/* The key of a bet's early wins, from the bet, its rollback or one of its wins. It ends with the
+ * currency, which sets it apart from the key of a dialect's reference in the same table. */
 static struct slice early_key(const struct record *r, char out[static STORE_KEY_MAX])
 {
-    size_t len =
-        round_key(r->principal, r->player, r->type == COMMAND_BET ? r->id : r->bet, out).len;
+    const struct slice bet = r->type == COMMAND_BET        ? r->id
+                             : r->type == COMMAND_ROLLBACK ? r->original
+                                                           : r->bet;
+    const size_t len = round_key(r->principal, r->player, bet, out).len;
 
     return (struct slice){out, put_key_text(out, len, r->currency)};
 }

@@ -10,7 +10,7 @@
  * early wins under the provider, player, bet and currency, and the bet takes over that count when
  * it is applied.
  *
- * From level 10 on, that table also has each round's last *lost* stake: a bet above zero that was
+ * From level 10 on, that table also has each round's newest *lost* stake: a bet above zero that was
  * rejected or reversed. A rejected bet opens no round, so the round's row cannot say that.
  *
  * Functions return -1 if the replica is broken. Loop thread. */
@@ -34,6 +34,13 @@ static inline bool win_is_unnamed(const struct record *r)
            r->win_kind != WIN_PROMO && r->amount_minor > 0;
 }
 
+/* Whether a win for a whole round was held for a voided stake, which need not be that of the bet
+ * that it names. */
+static inline bool win_awaits_voided_play(const struct transaction *win)
+{
+    return win->is_for_round && win->hold_cause == HOLD_CAUSE_STAKE_VOIDED;
+}
+
 /* Returns 1 if `win` names an applied bet of its own player and currency, else 0. For a win from
  * below level 3, the bet must also be the earlier record. A win that is still being decided has seq
  * 0. */
@@ -48,7 +55,7 @@ void settlement_add_win(struct state *s, struct entry_ref *bet);
 
 /* Counts a win whose bet was not found. */
 int settlement_add_early_win(struct state *s, const struct record *win, struct fault *fault);
-/* The number of unreversed wins that preceded this bet. */
+/* The number of unreversed wins that preceded this bet. Its rollback can stand in for it. */
 int settlement_early_wins(const struct state *s, const struct record *bet, uint64_t *wins,
                           struct fault *fault);
 
@@ -57,7 +64,7 @@ int settlement_remove_win(struct state *s, struct id_space ids, const struct rec
                           struct fault *fault);
 
 void settlement_put_lost_stake(struct state *s, const struct record *bet);
-/* The seq of the last lost stake of the record's round and currency, or 0. */
+/* The seq of the newest lost stake of the record's round and currency, or 0. */
 int settlement_lost_stake(const struct state *s, const struct record *r, uint64_t *seq,
                           struct fault *fault);
 

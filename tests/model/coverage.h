@@ -5,7 +5,7 @@
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9, MONEY_RULES = 22 };
+enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9, MONEY_RULES = 24 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */

@@ -425,8 +425,11 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         verdict == VERDICT_APPLIED && model_corrects_earlier_leg(m, c, r.round);
     const bool keeps_split = model_has_split(m, model_corrected(m, c));
     const bool corrects_void = verdict == VERDICT_APPLIED && model_corrects_void(m, c);
-    const bool rejects_paid_bet = m->level_10 && c->type == COMMAND_BET &&
-                                  verdict != VERDICT_APPLIED && model_rejects_paid_bet(m, d);
+    const bool rejects_paid_bet =
+        m->level_10 && verdict != VERDICT_APPLIED &&
+        (c->type == COMMAND_BET ? model_rejects_paid_bet(m, d)
+                                : c->type == COMMAND_ROLLBACK && verdict == VERDICT_TOMBSTONE &&
+                                      model_cancels_paid_bet(m, d));
 
     model_append(m, &r);
     note_stake(m, d, rejects_paid_bet);

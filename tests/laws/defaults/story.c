@@ -159,6 +159,18 @@ bool story_find(const struct story *x, const char *pattern, unsigned number,
     return rc == 1;
 }
 
+bool story_has_tombstone(const struct story *x, unsigned number)
+{
+    struct fixture *f = &x->trial->run.memory;
+    struct transaction row = {0};
+    const int rc =
+        state_transaction(&f->machine->state, (struct id_space){.principal = slice_of("plain")},
+                          slice_of(expand(x->trial, "b%u", number).chars), &row, &f->fault);
+
+    assert(rc >= 0);
+    return row.seq == 0 && row.rolled_by != 0;
+}
+
 void story_resolve_holds(struct story *x)
 {
     struct entry_ref win;

@@ -40,6 +40,8 @@ struct text story_rollback(struct story *x, const char *id);
 /* The provider's transaction with the id that `pattern` gives for `number`. */
 bool story_find(const struct story *x, const char *pattern, unsigned number,
                 struct entry_ref *entry);
+/* Whether bet `number` has been rolled back, and has never arrived. */
+bool story_has_tombstone(const struct story *x, unsigned number);
 /* How many entries since the story's beginning the exceptions report lists as a rejected win, or as
  * a win without its stake. */
 unsigned story_count_listed(const struct story *x, bool rejected);

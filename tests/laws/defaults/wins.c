@@ -16,14 +16,22 @@ static bool stands(const struct entry_ref *entry)
     return is_applied(entry) && entry->transaction.rolled_by == 0;
 }
 
+static bool is_voided(const struct story *x, const struct entry_ref *bet)
+{
+    struct fixture *f = &x->trial->run.memory;
+    struct record undo;
+
+    return is_applied(bet) && bet->transaction.rolled_by != 0 && bet->transaction.repeats == 0 &&
+           state_record(&f->machine->state, bet->transaction.rolled_by, &undo, &f->fault) == 0 &&
+           undo.actor.len > 0;
+}
+
 /* Whether the provider has heard that the bet of win `number` was accepted, and has neither rolled
  * that bet back nor sent it another win. */
 static bool is_owed(const struct story *x, unsigned number)
 {
     const char *named = strstr(x->wins[number].chars, " bet b");
-    struct fixture *f = &x->trial->run.memory;
     struct entry_ref bet;
-    struct record undo;
 
     if (named == NULL) {
         return true;
@@ -32,9 +40,7 @@ static bool is_owed(const struct story *x, unsigned number)
         !is_applied(&bet) || bet.transaction.wins > 0 || bet.transaction.repeats > 0) {
         return false;
     }
-    return bet.transaction.rolled_by == 0 ||
-           (state_record(&f->machine->state, bet.transaction.rolled_by, &undo, &f->fault) == 0 &&
-            undo.actor.len > 0);
+    return bet.transaction.rolled_by == 0 || is_voided(x, &bet);
 }
 
 static void judge_win(struct story *x, unsigned number, unsigned n_listed_before)
@@ -82,23 +88,41 @@ static void honest_win_is_paid_or_held(struct trial *t)
     }
 }
 
-/* Whether the win has no stake that stands, although one was rejected or returned. */
-static bool lacks_stake(const struct story *x, const struct record *win)
+/* Whether the win has no stake that stands, although one was rejected or returned. The provider
+ * knows of no void, so a voided stake before a round's first win is that win's stake too. */
+static bool lacks_stake(const struct story *x, const struct record *win, bool is_first)
 {
-    bool has_lost = false;
+    bool has_lost = false, has_standing = false;
 
     for (unsigned i = 0; i < x->n_bets; i++) {
         struct entry_ref bet;
 
-        if (story_find(x, "b%u", i, &bet) &&
-            (win->bet.len == 0 || x->style.has_one_win || slice_equal(win->bet, bet.record.id))) {
-            if (stands(&bet)) {
-                return false;
-            }
+        if (win->bet.len > 0 && !x->style.has_one_win &&
+            !slice_is(win->bet, expand(x->trial, "b%u", i).chars)) {
+            continue;
+        }
+        if (!story_find(x, "b%u", i, &bet)) {
+            has_lost |= win->bet.len > 0 && story_has_tombstone(x, i);
+        } else if (is_first && bet.record.seq < win->seq && is_voided(x, &bet)) {
+            return true;
+        } else {
+            has_standing |= stands(&bet);
             has_lost = true;
         }
     }
-    return has_lost;
+    return has_lost && !has_standing;
+}
+
+static bool is_first_win(const struct story *x, const struct record *win)
+{
+    struct entry_ref other;
+
+    for (unsigned i = 0; i < x->n_wins; i++) {
+        if (story_find(x, "w%u", i, &other) && other.record.seq < win->seq) {
+            return false;
+        }
+    }
+    return !story_find(x, "s:settle", 0, &other);
 }
 
 static void stakeless_win_is_listed(struct trial *t)
@@ -114,7 +138,8 @@ static void stakeless_win_is_listed(struct trial *t)
     story_resolve_holds(&x);
     for (unsigned i = 0; i < x.n_wins; i++) {
         has_both |= story_find(&x, "w%u", i, &entry) && stands(&entry) &&
-                    entry.record.amount_minor > 0 && lacks_stake(&x, &entry.record);
+                    entry.record.amount_minor > 0 &&
+                    lacks_stake(&x, &entry.record, is_first_win(&x, &entry.record));
     }
     for (unsigned i = 0; i < x.n_bets; i++) {
         has_retake |= story_find(&x, "b%u", i, &entry) && entry.transaction.reinstated_by != 0;

@@ -129,12 +129,10 @@ static bool needs_session(struct model *m, const struct command *c)
     if (acts_as_bet(m, c)) {
         return model_lacks_session(m, c);
     }
-    /* A fee that is lent takes the player's own money, which any session or a recent bet allows. */
-    struct command any = {.principal = c->principal, .player = c->player};
-    const bool lacks = c->negative && model_lends_fee(m, c) && model_lacks_session(m, &any);
+    /* A fee that is lent takes the player's own money, which any session allows. */
+    const struct command any = {.principal = c->principal, .player = c->player};
 
-    any.currency = c->currency;
-    return lacks && !model_win_is_owed(m, &any);
+    return c->negative && model_lends_fee(m, c) && model_lacks_session(m, &any);
 }
 
 enum verdict model_provider_policy(struct model *m, struct deed *d)

@@ -56,8 +56,8 @@ bool model_keeps_reversed(struct model *m, const struct record *r, const struct 
 
 /* stakes.c. A fate is HOLD_CAUSE_NONE if the stake stands, or if there has been none. */
 enum hold_cause model_fate_of(struct model *m, const struct record *bet);
-/* The bet of the credit's round, from seq `from` on, that level 10 last rejected or reversed; or
- * NULL. */
+/* The bet of the credit's round, from seq `from` on, that level 10 has rejected or reversed:
+ * the newest, or NULL. */
 const struct record *model_lost_stake(struct model *m, const struct command *credit, uint64_t from);
 /* For a win or settle that names only its round. */
 enum hold_cause model_fate_of_round(struct model *m, const struct command *credit);
@@ -80,6 +80,8 @@ bool model_has_won(struct model *m, const struct record *bet);
 bool model_strands_unnamed_win(struct model *m, const struct record *bet);
 /* Whether the win of this rejected bet has come first. */
 bool model_rejects_paid_bet(struct model *m, const struct deed *d);
+/* Whether the rollback leaves the first tombstone for an unknown bet that a standing win names. */
+bool model_cancels_paid_bet(struct model *m, const struct deed *d);
 
 /* netting.c */
 /* The debt that a bet, win or rollback repaid, together with its bonus. */

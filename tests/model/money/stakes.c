@@ -1,4 +1,5 @@
 /* Level 10: what has become of the stake behind a win. */
+#include "tests/model/payment/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/settle/rules.h"
 #include "tests/model/staff/rules.h"
@@ -52,16 +53,19 @@ static const struct record *stake_lost_by(struct model *m, const struct record *
 
 const struct record *model_lost_stake(struct model *m, const struct command *credit, uint64_t from)
 {
+    const struct record *newest = NULL;
+
     for (const struct record *r = newest_of(m, credit->player);
          r != NULL && r->seq > m->level_9_seq; r = older_than(m, r)) {
         const struct record *bet = stake_lost_by(m, r);
 
         if (bet != NULL && bet->seq >= from && is_in_round(bet, credit->principal, credit->round) &&
             slice_equal(bet->currency, credit->currency)) {
-            return bet;
+            newest = bet;
+            from = bet->seq;
         }
     }
-    return NULL;
+    return newest;
 }
 
 enum hold_cause model_fate_of_round(struct model *m, const struct command *credit)
@@ -83,6 +87,23 @@ enum hold_cause model_fate_of_round(struct model *m, const struct command *credi
                : HOLD_CAUSE_NONE;
 }
 
+/* Whether a stake of the round's last play is voided, and staff have voided one at level 10. */
+static bool has_voided_stake(struct model *m, const struct command *win)
+{
+    const uint64_t since = model_round(m, win->principal, win->player, win->round)->leg_since;
+
+    for (const struct record *r = newest_of(m, win->player);
+         since != 0 && r != NULL && r->seq > m->level_9_seq; r = older_than(m, r)) {
+        const struct record *bet = stake_lost_by(m, r);
+
+        if (bet != NULL && bet != r && r->actor.len > 0 && !r->imported && bet->seq >= since &&
+            is_in_round(bet, win->principal, win->round)) {
+            return model_stakes_of_play(m, bet).voided > 0;
+        }
+    }
+    return false;
+}
+
 enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d)
 {
     const struct command *win = d->c;
@@ -92,14 +113,17 @@ enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d)
         (bet != NULL && model_round(m, win->principal, win->player, bet->round)->voided)) {
         return HOLD_CAUSE_ROUND_VOIDED;
     }
-    if (bet != NULL) {
-        return model_fate_of(m, bet);
-    }
-    if (win->bet.len == 0) {
-        const bool needs_stake = win->round.len > 0 && win->win_kind != WIN_PROMO && d->asked > 0;
+    if (bet != NULL || win->bet.len == 0) {
+        const bool needs_play = win->round.len > 0 && win->win_kind != WIN_PROMO && d->asked > 0 &&
+                                !m->call.has_new_stake &&
+                                (bet == NULL || (m->call.flags & PLAY_SETTLES_ROUND));
+        const enum hold_cause fate = bet != NULL  ? model_fate_of(m, bet)
+                                     : needs_play ? model_fate_of_round(m, win)
+                                                  : HOLD_CAUSE_NONE;
 
-        return needs_stake && !m->call.has_new_stake ? model_fate_of_round(m, win)
-                                                     : HOLD_CAUSE_NONE;
+        return fate == HOLD_CAUSE_NONE && needs_play && has_voided_stake(m, win)
+                   ? HOLD_CAUSE_STAKE_VOIDED
+                   : fate;
     }
     const struct m_transaction *named = model_transaction(m, win->principal, win->player, win->bet);
     const struct record *other = model_record(m, win, win->bet);
@@ -245,7 +269,19 @@ bool model_rejects_paid_bet(struct model *m, const struct deed *d)
 {
     const struct command *bet = d->c;
 
-    return model_is_overtaken(m, bet) ||
+    return (model_is_overtaken(m, bet) && !model_has_tombstone(m, d)) ||
            (d->asked > 0 && has_unnamed_win(m, bet->principal, bet->player, bet->round) &&
             model_leg(m, bet->principal, bet->player, bet->round).first_bet == 0);
+}
+
+bool model_cancels_paid_bet(struct model *m, const struct deed *d)
+{
+    const struct command bet = {.principal = d->c->principal,
+                                .id = d->c->original,
+                                .player = d->c->player,
+                                .currency = d->currency};
+    const struct m_transaction *named = model_transaction(m, bet.principal, bet.player, bet.id);
+
+    return !d->imported && named->seq == 0 &&
+           (named->rolled_by == 0 || named->rolled_by > m->seq) && model_is_overtaken(m, &bet);
 }

@@ -210,7 +210,7 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
         verdict == VERDICT_ALREADY_EXISTS || verdict == VERDICT_BAD_AMOUNT ||
         verdict == VERDICT_STALE || verdict == VERDICT_PLAYER_CHANGED ||
         verdict == VERDICT_SETTLE_STANDS || verdict == VERDICT_BET_HAS_RESULT ||
-        verdict == VERDICT_WHICH_WIN ||
+        verdict == VERDICT_WHICH_WIN || verdict == VERDICT_FEE_UNCLEAR ||
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }

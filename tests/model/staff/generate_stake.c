@@ -34,6 +34,29 @@ static void win_with_fee(struct generator *g, const struct record *bet, struct c
     c->items[c->n_items++] =
         (struct command_item){COMMAND_ADJUST, .id = generator_text(g, "fee%zu", g->n_made),
                               .amount = {1, 0}, .negative = true};
+    if (generator_percent(g, 30)) { /* only the first win is of the bet's round */
+        c->round = slice_of("");
+        c->items[0].bet = copy(g, bet->id);
+        c->items[c->n_items++] = (struct command_item){
+            COMMAND_WIN, .id = generator_text(g, "other%zu", g->n_made), .amount = {1, 0}};
+    }
+}
+
+static void roll_back_bet_of(struct generator *g, const struct record *win, struct command *c)
+{
+    c->type = COMMAND_ROLLBACK;
+    c->principal = copy(g, win->principal);
+    c->id = generator_id(g);
+    c->player = copy(g, win->player);
+    c->currency = copy(g, win->currency);
+    c->original = copy(g, win->bet);
+}
+
+/* Whether the applied win's request goes on with an adjustment. */
+static bool has_fee(const struct model *m, const struct record *win)
+{
+    return win->seq < m->seq && m->records[win->seq].type == COMMAND_ADJUST &&
+           m->notes[win->seq].call_seq == m->notes[win->seq - 1].call_seq;
 }
 
 static void review(struct generator *g, enum command_type type, const struct record *r,
@@ -85,6 +108,12 @@ bool generator_stake_sequel(struct generator *g, struct command *c)
         }
     } else if (r->type == COMMAND_BET && r->round.len > 0 && generator_percent(g, 25)) {
         win_with_fee(g, r, c);
+    } else if (r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED) {
+        if (r->bet.len > 0 && model_bet_of(&g->model, r) == NULL) {
+            roll_back_bet_of(g, r, c);
+        } else if (r->round.len > 0 && has_fee(m, r)) {
+            review(g, COMMAND_ROUND_VOID, r, c);
+        }
     } else if (r->verdict == VERDICT_APPLIED &&
                (r->type == COMMAND_BET || r->type == COMMAND_ADJUST)) {
         undo(g, r, c);

@@ -78,11 +78,11 @@ static bool lacks_stake(struct model *m, const struct record *win, struct m_stak
         *voided = model_stakes_of_play(m, win);
         const bool has_loss = voided->voided + voided->returned > 0;
 
-        voided->voided = voided->standing == 0 ? voided->voided : 0;
         return voided->standing == 0 ? has_loss || was_held_for_stake(m, win)
                                      : has_loss && was_held_for_stake(m, win);
     }
-    if (bet == NULL || model_stands(m, bet)) {
+    if (bet == NULL ||
+        (model_stands(m, bet) && !(note->is_for_round && note->cause == HOLD_CAUSE_STAKE_VOIDED))) {
         return bet == NULL;
     }
     if (note->is_for_round && win->round.len > 0) {
@@ -91,7 +91,7 @@ static bool lacks_stake(struct model *m, const struct record *win, struct m_stak
     if (voided->voided == 0 && model_fate_of(m, bet) == HOLD_CAUSE_STAKE_VOIDED) {
         *voided = (struct m_stakes){bet->seq, bet->seq + 1, .voided = 1};
     }
-    return true;
+    return voided->voided > 0 || !model_stands(m, bet);
 }
 
 static bool is_retaken(struct model *m, const struct m_stakes *play, const struct record *win,

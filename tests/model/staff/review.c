@@ -238,25 +238,31 @@ static bool is_in_round(const struct record *r, const struct command *c)
            slice_equal(record_provider(r), c->provider);
 }
 
-/* Whether the record is a fee, and the request that took it has a standing win, and none elsewhere.
- */
-static bool is_fee_of_win(struct model *m, const struct round_void *v, const struct record *fee)
+static bool is_of_round(struct model *m, const struct round_void *v, const struct record *win)
 {
-    if (!m->level_10 || fee->type != COMMAND_ADJUST || fee->debit.kind != ACCOUNT_PLAYER) {
+    return is_in_round(win, v->c) || is_in_round(model_bet_of(m, win), v->c);
+}
+
+/* Whether the record is a standing fee, and its request has a standing win of the round. The void
+ * is refused if the fee may not be that win's. */
+static bool is_fee_of_win(struct model *m, struct round_void *v, const struct record *fee)
+{
+    if (!m->level_10 || fee->type != COMMAND_ADJUST || fee->debit.kind != ACCOUNT_PLAYER ||
+        transaction_of(m, fee)->rolled_by != 0) {
         return false;
     }
-    bool has_standing = false;
+    bool has_standing = false, is_unclear = may_be_returned(m, fee);
 
     for (const struct record *r = newest_of(m, fee->player); r != NULL; r = older_than(m, r)) {
-        if (r->type != COMMAND_WIN || !is_beside(m, r, fee)) {
-            continue;
+        if (r->type == COMMAND_WIN && is_beside(m, r, fee)) {
+            has_standing |= is_of_round(m, v, r) && model_stands(m, r);
+            is_unclear |= !is_of_round(m, v, r);
         }
-        if (!is_in_round(r, v->c) && !is_in_round(model_bet_of(m, r), v->c)) {
-            return false;
-        }
-        has_standing |= model_stands(m, r);
     }
-    return has_standing;
+    if (has_standing && is_unclear && fee->verdict == VERDICT_APPLIED) {
+        v->last.verdict = VERDICT_FEE_UNCLEAR;
+    }
+    return has_standing && !is_unclear;
 }
 
 /* Bets and fees first: what they return helps to pay the wins back. */

@@ -164,8 +164,10 @@ static bool lacks_stake(const struct turn *t, unsigned slot, bool has_bet)
     if (!s->has_legs) {
         return !has_bet && !stands(bet) && !stands(side) && s->lost_stake;
     }
-    return !has_bet && standing_stakes(s, s->n_placed + 1) == 0 &&
-           (s->lost_stake || bet->place != 0 || side->place != 0);
+    if (standing_stakes(s, s->n_placed + 1) > 0) {
+        return !has_bet && s->has_void && is_voided(bet) && is_in_play(s, bet, s->n_placed + 1);
+    }
+    return !has_bet && (s->lost_stake || bet->place != 0 || side->place != 0);
 }
 
 /* Whether the void of the first bet alone could leave a win without a stake. */
@@ -185,7 +187,7 @@ static void retake(struct turn *t, unsigned win)
     const struct slot *other = &s->slots[WIN + SIDE_WIN - win];
 
     if ((other->reversed && other->by_staff) ||
-        (win == SIDE_WIN && standing_stakes(s, place) > 0)) {
+        (win == SIDE_WIN && standing_stakes(s, place) > 0 && !s->slots[win].lacked_stake)) {
         return;
     }
     for (unsigned slot = BET; slot <= SIDE_BET; slot += SIDE_BET - BET) {
@@ -213,6 +215,7 @@ static void reverse(struct turn *t, unsigned slot, bool by_staff)
     s->reversed = true;
     s->by_staff = by_staff;
     t->story->lost_stake |= steps[slot].type == COMMAND_BET && t->level >= FEATURE_LEVEL_10;
+    t->story->has_void |= slot == BET && by_staff && t->level >= FEATURE_LEVEL_10;
     t->position.net_minor += steps[slot].type == COMMAND_BET ? s->amount_minor : -s->amount_minor;
     end_review(t, s);
 }
@@ -264,6 +267,8 @@ static enum verdict decide_new_step(struct turn *t, unsigned slot, bool has_bet)
     if (t->story->ended && (!wins || t->level < FEATURE_LEVEL_10)) {
         return VERDICT_ROUND_CLOSED;
     }
+    s->lacked_stake =
+        wins && lacks_stake(t, slot, has_bet) && (!t->story->ended || t->story->lost_stake);
     s->held = wins && (s->amount_minor > SIM_MAX_WIN_MINOR || lacks_stake(t, slot, has_bet));
     t->position.review_minor += s->held ? s->amount_minor : 0;
     if (story_transfer(t, slot, wins ? 1 : -1) != VERDICT_APPLIED) {

@@ -21,6 +21,7 @@ struct slot {
     bool overtaken; /* a bet: a win that names it stood when it arrived */
     bool moved;     /* a rollback: it reversed its original */
     bool held, released, voided;
+    bool lacked_stake;          /* a win: it was held for its stake */
     bool by_staff;              /* a bet: what has reversed it now is a void */
     bool repeated;              /* a bet: its provider's rollback stands, and has moved nothing */
     bool replaces;              /* a win: it counts against the settle */
@@ -51,6 +52,7 @@ struct story {
     bool opened,
         ended; /* a round, and its void; a grant, and its cancellation; a payment has left */
     bool has_legs, closed; /* a round: it opened at level 3 or later; a play has closed it */
+    bool has_void;         /* a round: staff have voided its first bet at level 10 */
     bool lost_stake;       /* a round: a bet was rejected or reversed at level 10 */
     unsigned n_placed, second_play; /* a round: the place of the bet that began that play, or 0 */
     bool assigned;                  /* a payment; the second account of a person */

@@ -18,6 +18,8 @@ const TEXTS = new Map(Object.entries({
   cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
   currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',
   exceeds_deposit: 'Refunds and chargebacks together cannot exceed their deposit.',
+  fee_unclear: 'A win of this round came with a fee that may belong to another win. Void that win ' +
+    'alone, return its fee if the player is owed it, and then void the round.',
   hold_closed: 'The withdrawal has already been confirmed or cancelled, or has expired. If an ' +
     'expired one was paid out, tell a supervisor.',
   id_used: 'A node’s ID can never be used again. Choose a higher one than any node has had.',
