@@ -138,11 +138,15 @@ int value_host_address(struct slice text, char out[static 64])
 
 bool value_address_loopback(const char *address)
 {
-    struct slice host = {address, (size_t)(strrchr(address, ':') - address)};
+    return value_host_loopback((struct slice){address, (size_t)(strrchr(address, ':') - address)});
+}
+
+bool value_host_loopback(struct slice host)
+{
     char text[64];
     uint8_t v4[4];
 
-    if (slice_is(host, "localhost") || slice_is(host, "[::1]")) {
+    if (slice_is(host, "localhost") || slice_is(host, "[::1]") || slice_is(host, "::1")) {
         return true;
     }
     if (value_host_address(host, text) != 0) {

@@ -27,6 +27,9 @@ int value_host_address(struct slice text, char out[static 64]);
  * and the name localhost. */
 bool value_address_loopback(const char *address);
 
+/* The same for a host without a port. An IPv6 address may be in brackets. */
+bool value_host_loopback(struct slice host);
+
 /* How a size or duration reads in a message: the largest unit that divides it. Returns `text`. */
 const char *value_size_text(uint64_t bytes, char text[static 32]);
 const char *value_duration_text(uint64_t ms, char text[static 32]);

@@ -100,6 +100,12 @@ int ctl_partial_begin(struct ctl_partial *p, const char *file, struct fault *fau
 int ctl_partial_end(struct ctl_partial *p, const char *file, bool force, struct fault *fault);
 void ctl_partial_drop(struct ctl_partial *p);
 
+/* The scheme of an endpoint that names none: "http://" on loopback, and otherwise "https://". */
+const char *ctl_implied_scheme(struct slice endpoint);
+
+/* Replaces `file` whole, with exactly this mode, whatever the umask. 0, or -1 with the fault. */
+int ctl_replace_file(const char *file, struct slice content, unsigned mode, struct fault *fault);
+
 uint64_t ctl_now_ms(void); /* monotonic */
 void ctl_pause_ms(uint64_t ms);
 

@@ -217,3 +217,20 @@ void ctl_partial_drop(struct ctl_partial *p)
     }
     close(p->fd);
 }
+
+int ctl_replace_file(const char *file, struct slice content, unsigned mode, struct fault *fault)
+{
+    struct ctl_partial partial;
+
+    if (ctl_partial_begin(&partial, file, fault) != 0) {
+        return -1;
+    }
+    errno = ENOSPC; /* the cause of a short write */
+    if (fchmod(partial.fd, mode) != 0 ||
+        write(partial.fd, content.base, content.len) != (ssize_t)content.len) {
+        fault_set(fault, "cannot write %s: %s", file, strerror(errno));
+        ctl_partial_drop(&partial);
+        return -1;
+    }
+    return ctl_partial_end(&partial, file, true, fault) == CTL_OK ? 0 : -1;
+}

@@ -7,7 +7,10 @@
 #include "cluster-config/ctl/export/export.h"
 
 #include <glib.h>
+#include <libgen.h>
+#include <stdlib.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include "statemachine/base/id.h"
 
@@ -23,14 +26,15 @@ static struct slice label_of(const char *path)
     return (struct slice){name, dot != NULL ? (size_t)(dot - name) : strlen(name)};
 }
 
-/* Replaces the file whole, so that a scrape never reads half of it. */
+/* Replaces the file whole, so that a scrape never reads half of it. The node exporter runs as
+ * another user, so everyone may read the file. */
 static int write_file(struct export_feed *feed, const char *path)
 {
     const struct slice label = label_of(path);
     GString *text = g_string_new(
         "# HELP florin_export_timestamp_seconds Unix time before which every entry of the shard "
         "has been exported.\n# TYPE florin_export_timestamp_seconds gauge\n");
-    GError *error = NULL;
+    struct fault fault;
     int rc = CTL_OK;
 
     feed->reported_at_ms = ctl_now_ms();
@@ -40,12 +44,30 @@ static int write_file(struct export_feed *feed, const char *path)
             (int)label.len, label.base, feed->ledgers[i].shard,
             (long long)feed->ledgers[i].stored_s);
     }
-    if (!g_file_set_contents(path, text->str, -1, &error)) {
-        rc = ctl_fail(CTL_USAGE, "--metrics-file: cannot write %s: %s", path, error->message);
-        g_error_free(error);
+    if (ctl_replace_file(path, slice_of(text->str), 0644, &fault) != 0) {
+        rc = ctl_fail(CTL_USAGE, "--metrics-file: %s", fault.text);
     }
     g_string_free(text, TRUE);
     return rc;
+}
+
+static void warn_of_private_directory(const char *path)
+{
+    char *real = realpath(path, NULL);
+    struct stat found;
+
+    for (const char *dir = real; real != NULL && strcmp(dir, "/") != 0;) {
+        dir = dirname(real); /* shortens `real` */
+        if (stat(dir, &found) == 0 && found.st_uid == geteuid() &&
+            (found.st_mode & (S_IXGRP | S_IXOTH)) == 0) {
+            ctl_fail(CTL_OK,
+                     "warning: --metrics-file: no other user may enter %s, so the node exporter "
+                     "cannot read the file. Use the node exporter's textfile directory",
+                     dir);
+            break;
+        }
+    }
+    free(real);
 }
 
 int export_metrics_open(struct export_feed *feed)
@@ -70,7 +92,12 @@ int export_metrics_open(struct export_feed *feed)
                         "exporter's textfile directory",
                         path);
     }
-    return write_file(feed, path);
+    const int rc = write_file(feed, path);
+
+    if (rc == CTL_OK) {
+        warn_of_private_directory(path);
+    }
+    return rc;
 }
 
 void export_metrics_note_stored(struct export_feed *feed)

@@ -130,16 +130,16 @@ int publish_state_write_metrics(const struct publish_state *state)
 {
     char path[FILE_PATH_MAX];
     GString *text = g_string_new(NULL);
-    GError *error = NULL;
+    struct fault fault;
     int rc = CTL_OK;
 
     write_gauge(state, text, "florin_publish_timestamp_seconds",
                 "Unix time before which every event of the shard has been delivered.", false);
     write_gauge(state, text, "florin_publish_lag_seconds",
                 "Age of florin_publish_timestamp_seconds when this file was written.", true);
-    if (!g_file_set_contents(path_of(state, "publish.prom", path), text->str, -1, &error)) {
-        rc = ctl_fail(CTL_UNAVAILABLE, "cannot write %s: %s", path, error->message);
-        g_error_free(error);
+    if (ctl_replace_file(path_of(state, "publish.prom", path), slice_of(text->str), 0644, &fault) !=
+        0) {
+        rc = ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
     }
     g_string_free(text, TRUE);
     return rc;

@@ -6,7 +6,7 @@ import { describe, test } from 'node:test';
 
 import { fillLog, requestLog } from '../support/log.js';
 import { waitFor } from '../support/util.js';
-import { bet, files, follow, holds, started, verify } from './support.js';
+import { bet, files, follow, holds, started, uploadBy, verify } from './support.js';
 
 const COPY = 'test ! -e broken && install -D {file} "remote/{name}"';
 
@@ -56,7 +56,7 @@ describe('the archiver', { concurrency: true }, () => {
   test('keeps archiving while uploads fail, and then uploads everything', async (t) => {
     const cluster = await started();
     writeFileSync(cluster.path('broken'), '');
-    const archiver = follow(cluster, 'archive', ['--upload-command', COPY]);
+    const archiver = follow(cluster, 'archive', uploadBy(cluster, COPY));
     t.after(() => archiver.kill());
     await waitFor('the report', () => /upload command ended with exit code 1/.test(archiver.output));
     const last = await bet(cluster, 'ann');
@@ -73,7 +73,7 @@ describe('the archiver', { concurrency: true }, () => {
     const bases = () => files(dir, 'base');
     writeFileSync(cluster.path('broken'), '');
     const archive = (...args) =>
-      cluster.ctl('archive', dir, '--timeout', '1ms', '--upload-command', COPY, ...args);
+      cluster.ctl('archive', dir, '--timeout', '1ms', ...uploadBy(cluster, COPY), ...args);
     const takeBase = async () => {
       if (existsSync(dir)) utimesSync(bases().at(-1), 0, 0);
       await archive();
@@ -94,7 +94,7 @@ describe('the archiver', { concurrency: true }, () => {
     assert.equal((await archive('--keep', '1s')).code, 3);
     assert.deepEqual(all.filter((name) => !names(dir).includes(name)), []);
     rmSync(cluster.path('broken'));
-    for (let i = 0; i < 2; i++) await cluster.ctlOk('archive', dir, '--keep', '1s', '--upload-command', COPY);
+    for (let i = 0; i < 2; i++) await cluster.ctlOk('archive', dir, '--keep', '1s', ...uploadBy(cluster, COPY));
     assert.deepEqual(all.filter((name) => !names(cluster.path('remote')).includes(name)), []);
     assert.equal(bases().length, 2);
     assert.ok(files(dir, 'log').length < files(cluster.path('remote'), 'log').length);
@@ -141,7 +141,7 @@ describe('the archiver', { concurrency: true }, () => {
       [['archive', '--recipient', 'mislaid-file.pub'], 2, /age: error: .*no such file/],
       [['archive', '--recipient', 'AGE-SECRET-KEY-1XYZ'], 2, /^(?!.*XYZ).*is a private key/],
       [['archive', '--upload-command', ' '], 2, /is empty/],
-      [['with space', '--upload-command', COPY], 2, /a shell would interpret/],
+      [['with space', ...uploadBy(cluster, COPY)], 2, /a shell would interpret/],
       [['operator.key'], 2, /Not a directory/],
       [['archive', '--follow', '--key', 'no.0123456789abcdef0123456789abcdef'], 5, /401/],
       [['archive', '--follow', '--key', cluster.keys.auditor], 5, /403/],

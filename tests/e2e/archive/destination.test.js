@@ -6,14 +6,14 @@ import { test } from 'node:test';
 
 import { BUILD } from '../support/cluster.js';
 import { run } from '../support/util.js';
-import { bet, files, started, verify } from './support.js';
+import { bet, files, started, uploadBy, verify } from './support.js';
 
 const cluster = await started();
 
 /** Archives once, and returns the warnings. */
 async function archive(dir, command) {
   const env = { ...cluster.env, RCLONE_CONFIG: cluster.path('rclone.conf') };
-  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', dir, '--upload-command', command], { env, cwd: cluster.dir });
+  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', dir, ...uploadBy(cluster, command)], { env, cwd: cluster.dir });
   assert.equal(code, 0, stderr);
   return stderr;
 }
@@ -46,4 +46,26 @@ test('a remote that ends in a slash gives rclone no doubled slash', async () => 
     await archive(`by-${program}`, `test -f {file} && echo ${program} s3:florin//{name} >>${program}.calls`);
     assert.match(fs.readFileSync(cluster.path(`${program}.calls`), 'utf8'), wanted);
   }
+});
+
+test('rclone saves a renewed token although its configuration is read-only, as under the unit', async (t) => {
+  if ((await run('unshare', ['-rm', 'true'])).code !== 0) return t.skip('needs user namespaces');
+  fs.mkdirSync(cluster.path('etc'));
+  const configure = (token) => cluster.write('etc/rclone.conf', `[offsite]\ntype = alias\nremote = /none\ntoken = ${token}\n`);
+  // Each upload notes the token that it finds, and renews it.
+  const command = 'sed -n "s/^token = //p" $RCLONE_CONFIG >>tokens && rclone config update offsite token renewed';
+  const firstToken = async () => {
+    await bet(cluster, 'ann');
+    cluster.write('tokens', '');
+    const args = ['-rm', 'sh', '-c', 'mount --bind -o ro etc etc && exec "$@"', 'sh', join(BUILD, 'florinctl'), 'archive', 'renewing'];
+    const env = { ...cluster.env, RCLONE_CONFIG: cluster.path('etc/rclone.conf') };
+    const { code, stderr } = await run('unshare', [...args, ...uploadBy(cluster, command)], { env, cwd: cluster.dir });
+    assert.equal(code, 0, stderr);
+    return fs.readFileSync(cluster.path('tokens'), 'utf8').split('\n')[0];
+  };
+  configure('first');
+  assert.deepEqual([await firstToken(), await firstToken()], ['first', 'renewed']);
+  configure('from-the-operator');
+  assert.equal(await firstToken(), 'from-the-operator');
+  assert.equal(files(cluster.path('renewing'), 'base').length, 1);
 });

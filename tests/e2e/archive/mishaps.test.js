@@ -7,9 +7,9 @@ import { DAY_S, fakeClock } from '../support/clock.js';
 import { BUILD, createCluster } from '../support/cluster.js';
 import { fillLog, metric, requestLog } from '../support/log.js';
 import { run, waitFor } from '../support/util.js';
-import { background, bet, files, follow, holds, newKey, restore, started, verify } from './support.js';
+import { background, bet, files, follow, holds, newKey, restore, started, uploadBy, verify } from './support.js';
 
-const copyTo = (remote) => ['--upload-command', `test ! -e broken && install -D {file} ${remote}/{name}`];
+const copyTo = (remote) => `test ! -e broken && install -D {file} ${remote}/{name}`;
 const lag = (cluster) => metric(cluster.nodes[0], 'florin_archive_lag_entries');
 
 async function assertEndsWith(cluster, dir, { hash }, ...args) {
@@ -22,7 +22,7 @@ describe('the archiver', { concurrency: true }, () => {
   test('gives a new destination and a new key a base of their own', async () => {
     const cluster = await started();
     const [old, next] = [await newKey(cluster), await newKey(cluster, 'next.key')];
-    const archive = (remote) => cluster.ctlOk('archive', 'archive', '--recipient', 'pub', ...copyTo(remote));
+    const archive = (remote) => cluster.ctlOk('archive', 'archive', '--recipient', 'pub', '--upload-command', copyTo(remote));
     cluster.write('pub', old.recipient);
     await archive('typo');
     let last = await bet(cluster, 'ann');
@@ -51,8 +51,8 @@ describe('the archiver', { concurrency: true }, () => {
 
   test('takes a base if a segment was removed before its upload', async () => {
     const cluster = await started();
-    const archive = () => cluster.ctl('archive', 'archive', '--timeout', '1ms', ...copyTo('remote'));
-    await cluster.ctlOk('archive', 'archive', ...copyTo('remote'));
+    const archive = () => cluster.ctl('archive', 'archive', '--timeout', '1ms', ...uploadBy(cluster, copyTo('remote')));
+    await cluster.ctlOk('archive', 'archive', ...uploadBy(cluster, copyTo('remote')));
     cluster.write('broken', '');
     let last;
     for (let i = 0; i < 2; i++) {
@@ -61,10 +61,63 @@ describe('the archiver', { concurrency: true }, () => {
     }
     fs.rmSync(files(cluster.path('archive'), 'log').at(-2));
     fs.rmSync(cluster.path('broken'));
-    const { stderr } = await cluster.ctl('archive', 'archive', ...copyTo('remote'));
+    const { stderr } = await cluster.ctl('archive', 'archive', ...uploadBy(cluster, copyTo('remote')));
     await assertEndsWith(cluster, 'remote', last, '--to-seq', 'latest');
     assert.match(stderr, /were removed before their upload/);
   });
+
+  test('takes a base if a segment is lost both here and on the remote', async () => {
+    const cluster = await started();
+    const archive = () => cluster.ctl('archive', 'archive', ...uploadBy(cluster, copyTo('remote')));
+    await archive();
+    let last;
+    for (let i = 0; i < 2; i++) {
+      last = await bet(cluster, 'ann');
+      await archive();
+    }
+    for (const dir of ['archive', 'remote']) fs.rmSync(files(cluster.path(dir), 'log').at(-2));
+    const { stderr } = await archive();
+    await assertEndsWith(cluster, 'remote', last, '--to-seq', 'latest');
+    assert.match(stderr, /has lost the segment.*takes a new base backup/);
+    assert.equal((await archive()).stderr, '');
+    assert.equal(files(cluster.path('remote'), 'base').length, 2);
+  });
+
+  test('uploads nothing readable, not even the files from before it had a recipient', async () => {
+    const cluster = await started();
+    const refused = await cluster.ctl('archive', 'archive', '--upload-command', copyTo('remote'));
+    assert.deepEqual([refused.code, fs.existsSync(cluster.path('remote'))], [2, false]);
+    assert.match(refused.stderr, /needs --recipient.*age-keygen/);
+
+    await cluster.ctlOk('archive', 'archive');
+    await bet(cluster, 'ann');
+    await cluster.ctlOk('archive', 'archive');
+    const last = await bet(cluster, 'ann');
+    const { stderr } = await cluster.ctl('archive', 'archive', ...uploadBy(cluster, copyTo('remote')));
+    const uploaded = ['base', 'log'].flatMap((kind) => files(cluster.path('remote'), kind));
+    assert.deepEqual(uploaded.filter((file) => !file.endsWith('.age')), []);
+    assert.match(stderr, /is not encrypted, so it and its log stay on this host/);
+    await assertEndsWith(cluster, 'remote', last);
+  });
+
+  for (const signal of ['SIGINT', 'SIGKILL']) {
+    test(`leaves no decrypted ledger if verify's process group gets ${signal}`, async () => {
+      const cluster = await started();
+      const { identity, recipient } = await newKey(cluster);
+      await cluster.ctlOk('archive', 'archive', '--recipient', recipient);
+      const [temporary, bin] = [cluster.path('tmp'), cluster.path('bin')];
+      for (const dir of [temporary, bin]) fs.mkdirSync(dir);
+      // This age decrypts, and then holds the replay up.
+      fs.writeFileSync(`${bin}/age`, '#!/bin/sh\n/usr/bin/age "$@" && touch "$0.done" && exec sleep 100\n', { mode: 0o755 });
+      const env = { ...cluster.env, TMPDIR: temporary, PATH: `${bin}:${process.env.PATH}` };
+      const args = ['verify', 'archive', '--identity', identity];
+      const { pid } = background(`${BUILD}/florinctl`, args, { env, cwd: cluster.dir, detached: true });
+      await waitFor('the decryption', () => fs.existsSync(`${bin}/age.done`));
+      assert.equal(fs.readdirSync(temporary).length, 1);
+      process.kill(-pid, signal);
+      await waitFor('an empty temporary folder', () => fs.readdirSync(temporary).length === 0, 20_000);
+    });
+  }
 
   test('starts again if its directory is emptied while it runs', async (t) => {
     const cluster = await started();
@@ -77,14 +130,14 @@ describe('the archiver', { concurrency: true }, () => {
 
   test('objects to an upload command that moves the file, or drops its name', async () => {
     const cluster = await started();
-    const { code, stderr } = await cluster.ctl('archive', 'archive', '--upload-command', 'mv {file} .', '--timeout', '2s');
+    const { code, stderr } = await cluster.ctl('archive', 'archive', ...uploadBy(cluster, 'mv {file} .'), '--timeout', '2s');
     assert.equal(code, 3);
     assert.match(stderr, /has no \{name\}[^]*must copy/);
   });
 
   test('reports no progress once the remote may expire its last base', async () => {
     const cluster = await started();
-    const args = ['--upload-command', 'test ! -e broken || echo {name} | grep /log/'];
+    const args = uploadBy(cluster, 'test ! -e broken || echo {name} | grep /log/');
     await cluster.ctlOk('archive', 'archive', ...args);
     const longAgo = Date.now() / 1000 - 32 * DAY_S;
     fs.utimesSync(files(cluster.path('archive'), 'base')[0], longAgo, longAgo);
@@ -147,7 +200,7 @@ describe('the archiver', { concurrency: true }, () => {
     fs.rmSync(node.dataDir, { recursive: true });
     await cluster.ctlOk('restore', 'archive', '--config', node.writeConfig(), '--drill');
     await node.start().ready();
-    const { code, stderr } = await cluster.ctl('archive', 'fresh', ...copyTo('remote'));
+    const { code, stderr } = await cluster.ctl('archive', 'fresh', ...uploadBy(cluster, copyTo('remote')));
     assert.deepEqual([code, fs.existsSync(cluster.path('remote'))], [1, false]);
     assert.match(stderr, /is a drill copy/);
   });
@@ -156,9 +209,9 @@ describe('the archiver', { concurrency: true }, () => {
 describe('a restore', { concurrency: true }, () => {
   test('does not take a newer history that has stopped for the end', async () => {
     const cluster = await started();
-    for (const dir of ['archive', 'trial']) await cluster.ctlOk('archive', dir, ...copyTo('remote'));
+    for (const dir of ['archive', 'trial']) await cluster.ctlOk('archive', dir, ...uploadBy(cluster, copyTo('remote')));
     const last = await bet(cluster, 'ann');
-    await cluster.ctlOk('archive', 'archive', ...copyTo('remote'));
+    await cluster.ctlOk('archive', 'archive', ...uploadBy(cluster, copyTo('remote')));
     const [history] = fs.readdirSync(cluster.path('archive/shard-home')).filter((name) => name[0] !== '.');
     for (const args of [[], ['--to-seq', 'latest']]) {
       const { code, breaks, digest } = await verify(cluster, 'remote', ...args);
@@ -172,7 +225,7 @@ describe('a restore', { concurrency: true }, () => {
 
   test('warns of a newer history without a base, also when it checks everything', async () => {
     const cluster = await started();
-    for (const dir of ['archive', 'second']) await cluster.ctlOk('archive', dir, ...copyTo('remote'));
+    for (const dir of ['archive', 'second']) await cluster.ctlOk('archive', dir, ...uploadBy(cluster, copyTo('remote')));
     const base = files(cluster.path('remote'), 'base').at(-1);
     fs.truncateSync(base, 100);
     assert.match((await verify(cluster, 'remote', '--to-seq', 'latest')).breaks, /--history/);

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { describe, test } from 'node:test';
 
 import { archived, enterMountNamespace, MIB, SmallSite } from './small-site.js';
-import { files, verify } from './support.js';
+import { files, uploadBy, verify } from './support.js';
 
 const skip = !enterMountNamespace() && 'needs user namespaces';
 
@@ -104,7 +104,7 @@ describe('room', { concurrency: 2, skip }, () => {
       const site = await started(t, 40, 2);
       // As in an encrypted file, the archiver finds no remote in this one.
       const point = (remote) => site.home.write('rclone.conf', (site.remote = site.home.path(remote)));
-      site.archiver.options = ['--upload-command', 'install -D {file} "$(cat rclone.conf)"/{name}'];
+      site.archiver.options = uploadBy(site.home, 'install -D {file} "$(cat rclone.conf)"/{name}');
       point('first');
       await playDays(site, 0, 1);
       await change(site, point);

@@ -14,6 +14,7 @@ export class S3Server {
   requests = [];
   /** Returns whether to refuse a request. It may take its time. */
   refuses = async () => false;
+  storageClass = 'STANDARD';
   #metadata = new Map();
   #server = createServer((request, response) => this.#serve(request, response).catch(() => response.destroy()));
 
@@ -43,7 +44,7 @@ export class S3Server {
     const folderOf = (key) => (delimiter && key.includes('/', prefix.length) ? key.slice(0, key.indexOf('/', prefix.length) + 1) : null);
     const files = below.filter((key) => !folderOf(key)).map((key) =>
       `<Contents><Key>${key}</Key><Size>${this.objects.get(key).length}</Size><ETag>${etagOf(this.objects.get(key))}</ETag>` +
-      '<LastModified>2027-01-01T00:00:00.000Z</LastModified></Contents>');
+      `<LastModified>2027-01-01T00:00:00.000Z</LastModified><StorageClass>${this.storageClass}</StorageClass></Contents>`);
     const folders = [...new Set(below.map(folderOf).filter(Boolean))].map((folder) => `<CommonPrefixes><Prefix>${folder}</Prefix></CommonPrefixes>`);
     return `<ListBucketResult><IsTruncated>false</IsTruncated>${files.join('')}${folders.join('')}</ListBucketResult>`;
   }

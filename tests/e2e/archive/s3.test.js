@@ -10,7 +10,7 @@ import { startShards } from '../support/shards.js';
 import { run, waitFor } from '../support/util.js';
 import { SteppedArchiver } from './lockstep.js';
 import { S3Server } from './s3-server.js';
-import { bet, files, follow, started, verify } from './support.js';
+import { bet, files, follow, started, uploadBy, verify } from './support.js';
 
 const COMMAND = /--upload-command '(rclone [^']+)'/.exec(readFileSync(join(ROOT, 'docs/operating/archive.md'), 'utf8'))[1];
 // So that the rclone of a killed archiver ends with the server.
@@ -35,7 +35,7 @@ function latest(s3) {
 /** Runs the archiver without --follow, and returns its warnings. */
 async function archiveOnce(s3, dir, command = COMMAND) {
   const options = { env: { ...cluster.env, ...s3.env }, cwd: cluster.dir };
-  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', dir, '--upload-command', command], options);
+  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', dir, ...uploadBy(cluster, command)], options);
   assert.equal(code, 0, stderr);
   return stderr;
 }
@@ -44,7 +44,7 @@ async function archiveOnce(s3, dir, command = COMMAND) {
 async function stepped(t) {
   const s3 = await S3Server.start(t);
   const archiver = new SteppedArchiver(cluster, newFolder(), 1, s3.env);
-  archiver.options = ['--upload-command', COMMAND];
+  archiver.options = uploadBy(cluster, COMMAND);
   t.after(() => archiver.stop());
   const minutes = async (n) => {
     const bets = [];
@@ -126,7 +126,7 @@ test('a listing that hangs does not delay the log', async (t) => {
   await archiveOnce(s3, dir);
   s3.requests = [];
   s3.refuses = (kind) => kind === 'LIST' && new Promise(() => {});
-  const archiver = follow(cluster, dir, ['--upload-command', COMMAND], { ...s3.env, ...NO_RETRIES });
+  const archiver = follow(cluster, dir, uploadBy(cluster, COMMAND), { ...s3.env, ...NO_RETRIES });
   t.after(() => archiver.kill());
   await waitFor('the check', () => s3.requests.includes('LIST'));
   const { hash } = await bet(cluster, 'ann');
@@ -170,10 +170,36 @@ test('without --follow, a run whose base backup fails still mends what the lates
   s3.refuses = (kind, key) => kind === 'PUT' && key.includes('/base/') && key !== base;
   const { hash } = await bet(cluster, 'ann');
   const options = { env: { ...cluster.env, ...s3.env, ...NO_RETRIES }, cwd: cluster.dir };
-  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', dir, '--timeout', '2s', '--upload-command', COMMAND], options);
+  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', dir, '--timeout', '2s', ...uploadBy(cluster, COMMAND)], options);
   assert.notEqual(code, 0);
   assert.match(stderr, /the remote lacks/);
   assert.equal((await latest(s3)).hash, hash);
+});
+
+test('an archive in cold storage gets one warning a day, which names the class', async (t) => {
+  const s3 = await S3Server.start(t);
+  const dir = newFolder();
+  s3.storageClass = 'GLACIER_IR';
+  assert.equal(await archiveOnce(s3, dir), '');
+  s3.storageClass = 'DEEP_ARCHIVE';
+  assert.match(await archiveOnce(s3, dir), /^[^\n]*storage class DEEP_ARCHIVE[^\n]*\n$/);
+  assert.equal(await archiveOnce(s3, dir), '');
+});
+
+test('a refill sends each file once, although one of them fails', async (t) => {
+  const s3 = await S3Server.start(t);
+  const dir = newFolder();
+  for (let i = 0; i < 3; i++) {
+    await archiveOnce(s3, dir);
+    await bet(cluster, 'ann');
+  }
+  await archiveOnce(s3, dir);
+  const [good, bad] = keysOf(s3, 'log').slice(-2);
+  const sent = [];
+  for (const key of [good, bad]) s3.objects.delete(key);
+  s3.refuses = (kind, key) => kind === 'PUT' && sent.push(key) && key === bad;
+  assert.match(await archiveOnce(s3, dir), /cannot mend the remote/);
+  assert.equal(count(sent, good), 1);
 });
 
 test('without --follow, every shard is archived before any is checked', async (t) => {
@@ -181,7 +207,7 @@ test('without --follow, every shard is archived before any is checked', async (t
   const site = await startShards(2, { nodes: 1 });
   t.after(() => site.stop());
   const options = { env: { ...site.home.env, ...s3.env }, cwd: site.home.dir };
-  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', 'archive', '--upload-command', COMMAND], options);
+  const { code, stderr } = await run(join(BUILD, 'florinctl'), ['archive', 'archive', ...uploadBy(site.home, COMMAND)], options);
   assert.equal(code, 0, stderr);
   assert.equal(keysOf(s3, 'base').length, 2);
   assert.ok(count(s3.requests, 'LIST') >= 2);
@@ -202,7 +228,7 @@ test("only the manual's commands are checked, and the archiver says so", async (
     ['true {file} {name}'],
   ];
   await Promise.all(commands.map(async ([command, remote]) => {
-    const archiver = follow(cluster, newFolder(), ['--upload-command', command], { ...s3.env, ...NO_RETRIES });
+    const archiver = follow(cluster, newFolder(), uploadBy(cluster, command), { ...s3.env, ...NO_RETRIES });
     const said = await waitFor('its first line', () => archiver.output.match(/checking the remote (\S+) |would go unnoticed/));
     await archiver.kill();
     assert.equal(said[1], remote, command);

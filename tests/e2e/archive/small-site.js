@@ -12,7 +12,7 @@ import { metric } from '../support/log.js';
 import { Deployment } from '../support/shards.js';
 import { waitFor } from '../support/util.js';
 import { SteppedArchiver } from './lockstep.js';
-import { files } from './support.js';
+import { files, uploadBy } from './support.js';
 
 export const MIB = 1 << 20;
 export const NODE_SEGMENT_BYTES = MIB / 2;
@@ -113,7 +113,7 @@ export class SmallSite {
     const command = this.usesRclone ? RCLONE_COMMAND : `test ! -e failing && install -D {file} ${target}/{name}`;
     if (this.archiver.options.at(-1) !== command) {
       await this.archiver.stop();
-      this.archiver.options = [...this.archiver.options.filter((word) => /^(--recipient|age1)/.test(word)), '--upload-command', command];
+      this.archiver.options = uploadBy(this.home, command);
     }
   }
 

@@ -1,6 +1,6 @@
 // Helpers of the archive tests.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { readdirSync, rmSync } from 'node:fs';
@@ -19,6 +19,18 @@ export async function newKey(cluster, name = 'age.key') {
   await run('age-keygen', ['-o', identity]);
   return { identity, recipient: (await run('age-keygen', ['-y', identity])).stdout.trim() };
 }
+
+/** The options for uploads by `command`. The first call gives the cluster a key, which `verify` and `restore` then use. */
+export function uploadBy(cluster, command) {
+  if (!cluster.identity) {
+    cluster.identity = cluster.path('upload.key');
+    execFileSync('age-keygen', ['-o', cluster.identity], { stdio: 'ignore' });
+    cluster.recipient = `${execFileSync('age-keygen', ['-y', cluster.identity])}`.trim();
+  }
+  return ['--recipient', cluster.recipient, '--upload-command', command];
+}
+
+const withIdentity = ({ identity }, args) => (identity && !args.includes('--identity') ? ['--identity', identity, ...args] : args);
 
 /** The paths of the bases or segments (`kind` is "base" or "log") below `dir`, in order. */
 export function files(dir, kind) {
@@ -53,7 +65,7 @@ export const follow = (cluster, dir, args = [], env = {}) =>
 
 /** The result of `florinctl --json verify`, with its exit code and standard error. */
 export async function verify(cluster, dir, ...args) {
-  const { code, stdout, stderr } = await cluster.ctl('--json', 'verify', dir, ...args);
+  const { code, stdout, stderr } = await cluster.ctl('--json', 'verify', dir, ...withIdentity(cluster, args));
   assert.ok(stdout, stderr);
   return { code, stderr, ...JSON.parse(stdout) };
 }
@@ -67,7 +79,7 @@ export async function restore(cluster, dir, ...args) {
   for (const node of cluster.nodes) {
     await node.kill();
     rmSync(node.dataDir, { recursive: true, force: true });
-    await cluster.ctlOk('restore', dir, '--config', node.writeConfig(), ...args);
+    await cluster.ctlOk('restore', dir, '--config', node.writeConfig(), ...withIdentity(cluster, args));
   }
   await Promise.all(cluster.nodes.map((node) => node.start().ready()));
   return point;

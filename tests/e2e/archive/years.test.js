@@ -9,7 +9,7 @@ import { describe, test } from 'node:test';
 
 import { seededRandom } from '../support/util.js';
 import { archived, enterMountNamespace, MIB, NODE_SEGMENT_BYTES, REMOTE_EXPIRY_DAYS, SmallSite } from './small-site.js';
-import { newKey, verify } from './support.js';
+import { verify } from './support.js';
 
 const [KEEP_DAYS, WARNING_DAYS, DAYS] = [30, 7, 80];
 // A base may fail, make room, be taken, and then have its log copied, uploaded and reported.
@@ -172,7 +172,7 @@ class Months {
         reached.add('a loss made the archive lag');
         continue;
       }
-      const point = await verify(site.home, site.remote, '--shard', shard, '--to-seq', 'latest', ...this.identity).catch(String);
+      const point = await verify(site.home, site.remote, '--shard', shard, '--to-seq', 'latest').catch(String);
       this.law(point.seq === booked[shard], law, `shard ${shard}: ${JSON.stringify(point)}`);
       reached.add('a loss was mended');
     }
@@ -236,7 +236,7 @@ class Months {
     await site.runArchiver(2 * ROUNDS_A_DAY);
     this.law((await site.laggingShards()).length === 0, 'the archiver recovers by itself', 'doctor reports a problem');
     for (const [shard, seq] of Object.entries(await site.bookedSeqs())) {
-      const point = await verify(site.home, site.remote, '--shard', shard, '--to-seq', 'latest', ...this.identity);
+      const point = await verify(site.home, site.remote, '--shard', shard, '--to-seq', 'latest');
       this.law(point.seq === seq, 'the remote restores every bet', `shard ${shard} at ${seq}: ${JSON.stringify(point)}`);
     }
   }
@@ -251,9 +251,7 @@ async function play(t, seed) {
   for (let n = 2 + random.int(8); n > 0; n--) await site.grow(random.pick(site.shards), 300);
   months.growthKiB = random.pick([100, 200, 300]);
   site.archiver.set('noHoles', random.int(2));
-  const key = months.oneIn(3) && (await newKey(site.home));
-  site.archiver.options = key ? ['--recipient', key.recipient] : [];
-  months.identity = key ? ['--identity', key.identity] : [];
+  months.oneIn(3); // keeps each seed's later draws
   months.listingRefused = months.oneIn(4);
   site.steer('cannot-list', months.listingRefused);
   await months.moveRemote();

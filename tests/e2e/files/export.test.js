@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { after, test } from 'node:test';
 
 import { correction, hire } from '../staff/desk.js';
 import { BUILD, startCluster } from '../support/cluster.js';
 import { startPostgres } from '../support/postgres.js';
-import { waitFor } from '../support/util.js';
+import { run, waitFor } from '../support/util.js';
 import { book } from './support.js';
 
 const [cluster, postgres] = await Promise.all([startCluster(), startPostgres()]);
@@ -221,32 +221,52 @@ test('bonus parts are details, and the postings add up to the bonus funds', asyn
   assert.match(bet, /,gift,welcome,active,6\.0+,6\.0+,0\.0+,0\.0+,0\.0+,44\.0+,,$/);
 });
 
-test('an export of 0.3.0 gets the column `spins`, or continues without it', async () => {
+test('an export of 0.3.0 gets the column `spins`, or stops with the cause', async () => {
   await postgres.query(`ALTER TABLE bonus.entry_details DROP COLUMN spins; CREATE ROLE appender LOGIN;
     GRANT USAGE ON SCHEMA bonus TO appender; GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA bonus TO appender`);
-  const exportWin = async (spins, url) => {
-    await cluster.ok('provider', 'POST', '/v1/wins', { id: spins, player: 'alice', currency: 'EUR', amount: '1', spins });
-    const { code, stderr } = await cluster.ctl('export', '--postgres', url, '--schema', 'bonus');
-    assert.equal(code, 0, stderr);
-    return stderr;
-  };
-  assert.match(await exportWin('left-out', postgres.url.replace('user=florin', 'user=appender')), /ADD COLUMN spins/);
-  assert.doesNotMatch(await exportWin('reward-1', postgres.url), /warning/);
+  await cluster.ok('provider', 'POST', '/v1/wins', { id: 'reward-1', player: 'alice', currency: 'EUR', amount: '1', spins: 'reward-1' });
+  const refused = await cluster.ctl('export', '--postgres', postgres.url.replace('user=florin', 'user=appender'), '--schema', 'bonus');
+  assert.equal(refused.code, 1);
+  assert.match(refused.stderr, /ADD COLUMN spins/);
+  await cluster.ctlOk('export', '--postgres', postgres.url, '--schema', 'bonus');
   assert.equal((await postgres.query('SELECT spins FROM bonus.entry_details WHERE spins IS NOT NULL')).trim(), 'reward-1');
 });
 
-test('an export of 0.2.0 continues under a role that cannot create tables', async () => {
+test('an export that cannot write entry_details stops, and later has every detail', async () => {
   await postgres.query(`DROP TABLE IF EXISTS staff.entry_details; CREATE ROLE loader LOGIN;
     GRANT USAGE ON SCHEMA staff TO loader; GRANT SELECT, INSERT, UPDATE ON ALL TABLES IN SCHEMA staff TO loader`);
   const url = postgres.url.replace('user=florin', 'user=loader');
-  const exportNext = async () => {
-    const { seq } = await bookApproved();
-    const { code, stderr } = await cluster.ctl('export', '--postgres', url, '--schema', 'staff');
-    assert.deepEqual([code, Number(await postgres.query('SELECT max(seq) FROM staff.entries'))], [0, seq], stderr);
-    return stderr;
-  };
-  assert.match(await exportNext(), /cannot write staff.entry_details/);
+  const { seq } = await bookApproved();
+  const refused = await cluster.ctl('export', '--postgres', url, '--schema', 'staff');
+  assert.equal(refused.code, 1);
+  assert.match(refused.stderr, /cannot write staff.entry_details.*grant CREATE/);
   await postgres.query('GRANT CREATE ON SCHEMA staff TO loader');
-  assert.doesNotMatch(await exportNext(), /cannot write/);
-  assert.equal(Number(await postgres.query('SELECT count(*) FROM staff.entry_details')), 1);
+  await cluster.ctlOk('export', '--postgres', url, '--schema', 'staff');
+  assert.equal(Number(await postgres.query('SELECT max(seq) FROM staff.entries')), seq);
+  assert.equal(Number(await postgres.query(`SELECT count(approver) FROM staff.entry_details JOIN staff.entries USING (hash) WHERE seq = ${seq}`)), 1);
+});
+
+test('an idle export notices the rows that a failover of the database has lost', async () => {
+  const exporter = follow(postgres.url, '--schema', 'idle');
+  const head = (await cluster.ledger()).length;
+  const isWhole = async () => Number(await postgres.query('SELECT max(seq) FROM idle.entries')) === head;
+  await waitFor('the export', isWhole);
+  await postgres.query(`DELETE FROM idle.entries WHERE seq = ${head}; DELETE FROM idle.postings WHERE seq = ${head};
+    UPDATE idle.export_position SET seq = ${head - 1}, hash = (SELECT hash FROM idle.entries WHERE seq = ${head - 1})`);
+  await waitFor('the lost row', isWhole, 20_000);
+  exporter.kill();
+});
+
+test('each host of the URL gets its own error', async () => {
+  const { code, stderr } = await cluster.ctl('export', '--postgres', `host=${cluster.path('first')},${cluster.path('second')}`);
+  assert.equal(code, 3);
+  assert.match(stderr, /\/first\/[^]*\/second\//);
+});
+
+test('other users can read the metrics file, or the export says why not', async () => {
+  const file = cluster.path('warehouse.prom');
+  const args = ['export', '--postgres', `host=${cluster.path('none')}`, '--follow', '--metrics-file', file];
+  const { stderr } = await run('sh', ['-c', 'umask 077 && exec "$@"', 'sh', `${BUILD}/florinctl`, ...args], { env: cluster.env });
+  assert.equal(statSync(file).mode & 0o777, 0o644);
+  assert.match(stderr, RegExp(`no other user may enter ${cluster.dir}, so the node exporter`));
 });
