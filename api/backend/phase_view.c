@@ -1,7 +1,7 @@
 /* Holds this node's view of the phase of a reopening; phase_view.h has the contract.
  *
- * A restore loses the last transactions, so a restored cluster can start closed, as with `--closed`
- * or from an archive. It then refuses providers and gateways until an operator lets them resend, or
+ * A restore loses the last transactions, so a restored cluster starts closed. It then refuses
+ * providers and gateways until an operator lets them resend, or
  * opens the cluster. Their requests all check the phase, so the node keeps it in atomics, and
  * reading it needs no query and no quorum. A node that is closed locally counts as closed whatever
  * phase it has applied.

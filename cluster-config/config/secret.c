@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sodium.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -179,4 +180,12 @@ int config_read_credential_file(const char *path, struct credential_text *creden
     }
     sodium_memzero(raw, sizeof raw);
     return rc;
+}
+
+/* Linux ignores a limit of 0 if it pipes core files to a program, but a limit of 1 stops those too.
+ * PR_SET_DUMPABLE would not reach children, and would hide /proc/PID/io from florin-site. */
+void config_forbid_core_files(void)
+{
+    /* This fails only if the hard limit is 0 already. */
+    setrlimit(RLIMIT_CORE, &(struct rlimit){1, 1});
 }

@@ -45,4 +45,8 @@ int config_read_credential_file(const char *path, struct credential_text *creden
  * Pure. */
 int credential_parse(struct slice text, struct credential_text *credential);
 
+/* Keeps this process and its children, such as age, from leaving a core file, which would hold
+ * secrets. Call it at the start of main. */
+void config_forbid_core_files(void);
+
 #endif

@@ -8,7 +8,7 @@
  * call a node stopped only if a failover has stopped it, and it is still disabled and inactive.
  *
  * The steps recover with --verify-later, so a failover does not wait for the books to be verified.
- * The lead is recovered with --closed, so the new cluster serves only staff until they reopen it.
+ * The new cluster starts closed, so it serves only staff until they reopen it.
  * That lets the lost transactions be booked again before players return.
  *
  * A follower keeps its copy of the lead log, so that the other standbys can follow it if the lead
@@ -389,9 +389,8 @@ static int lead(const struct host *h, const char *const *arguments)
     if (has_tail && unpack(h, "tail", path) != 0) {
         return -1;
     }
-    int rc =
-        recover(h, WORDS("--verify-later", "--lead", "--closed", has_tail ? "--tail" : NULL, tail),
-                arguments + 1);
+    int rc = recover(h, WORDS("--verify-later", "--lead", has_tail ? "--tail" : NULL, tail),
+                     arguments + 1);
 
     return drop(h, "tail") != 0 ? -1 : rc;
 }

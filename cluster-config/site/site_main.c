@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cluster-config/config/secret.h"
 #include "cluster-config/site/explain.h"
 #include "cluster-config/site/host.h"
 #include "statemachine/base/alloc.h"
@@ -321,6 +322,7 @@ int main(int argc, char **argv)
 {
     struct fault fault;
 
+    config_forbid_core_files();
     if (argc >= 6 && strcmp(argv[1], "step") == 0) {
         return host_step(argv[2], argv + 3, &fault) == 0 ? SITE_DONE : site_fail(fault.text);
     }

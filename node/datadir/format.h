@@ -13,6 +13,8 @@
 #define NODE_RESTORED "restored-"
 enum { NODE_RESTORED_DIGITS = 8 };
 
+#define NODE_STARTS_CLOSED "the cluster starts closed; see docs/operating/reopening.md"
+
 /* Makes the folders and a log that begins with the members of the config, of which the node must be
  * one; to `join` a running cluster, an empty log: its members come from the cluster, once the node
  * has been added there. 0, or -1 with the fault: also when there is one already, or when the

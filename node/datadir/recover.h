@@ -4,7 +4,8 @@
  * Guarantees: without `yes` nothing is changed but what a start of the node would change. A node
  * that runs, whose data is damaged or whose ledger does not verify is refused. The old log
  * and a copy of the state are kept under before-recovery/ in the data folder; the change itself is
- * one rename: it has happened or it has not. The state is never written.
+ * one rename: it has happened or it has not. The state is never written. The new cluster starts
+ * closed, because it may lack exclusions and payouts that were acknowledged.
  *
  * What it decides: all entries of the survivor's log count, also those that no majority is known to
  * have had: each may have been acknowledged, and to apply one that was not harms nobody, for its
@@ -22,7 +23,8 @@ struct recover_other {
     uint64_t term, index;         /* of the last entry in its log; term 0: not known */
     struct divergence divergence; /* its index and hash */
     bool stopped_early;           /* its replay failed at an entry, and showed no divergence */
-    bool log_only;                /* its state can't be opened, or its replay was killed: */
+    bool is_old_copy;
+    bool log_only; /* its state can't be opened, or its replay was killed: */
     struct fault why;
 };
 
@@ -40,11 +42,10 @@ struct recover_options {
     bool undo;              /* take back a recovery whose generation has not committed */
     bool yes;
     bool verify_later; /* the state is not read whole, nor copied: the running node verifies it */
-    bool closed;       /* start closed, until `florinctl cluster open` */
     struct recover_other others[CONFIG_MEMBERS_MAX]; /* what other survivors said */
     size_t n_others;
-    struct skips skips;   /* of commands; with any, it starts closed */
-    bool overrule_leader; /* keep a chain that differs from the leader's; it starts closed */
+    struct skips skips;   /* of commands */
+    bool overrule_leader; /* keep a chain that differs from the leader's */
 };
 
 /* "NODE:TERM/INDEX", as the first part of a recovery prints it, with "?" for a term that is not

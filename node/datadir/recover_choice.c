@@ -191,6 +191,10 @@ void choice_print_survivor(const struct survivor *s)
                ", which a recovery here would replace in turn\n",
                s->lineage.successor);
     }
+    if (s->is_old_copy) {
+        puts("  old copy  this node has had newer data, so this copy lacks acknowledged entries.\n"
+             "            Recover from its current data directory, if that exists");
+    }
     printf("  state     up to entry %" PRIu64 ", seq %" PRIu64 ", chain head %s; %s\n",
            s->applied_index, machine_sequence(s->machine), hex,
            s->verify_later ? "not verified yet" : "it verifies");
@@ -281,6 +285,10 @@ void choice_print(const struct survivor *s, const struct recover_options *o)
                best == &o->others[i] ? "   the best choice" : "");
     }
     for (i = 0; i < o->n_others; i++) {
+        if (o->others[i].is_old_copy) {
+            printf("The directory of node %s is an old copy: that node has had newer data.\n",
+                   o->others[i].name);
+        }
         if (o->others[i].log_only) {
             printf("The log of node %s was only read, because it cannot be replayed:\n%s\n",
                    o->others[i].name, o->others[i].why.text);

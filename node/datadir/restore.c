@@ -163,7 +163,7 @@ static int make_log(const struct backup_seal *seal, const struct machine *m,
         .term = term,
         .vote_term = term,
         .feature_level = machine_feature_level(m),
-        .restoration = {.seq = seal->seq, .closed = options->closed, .drill = options->drill},
+        .restoration = {.seq = seal->seq, .closed = true, .drill = options->drill},
     };
     char folder[PATH_BYTES];
     char place[PATH_BYTES];
@@ -240,10 +240,7 @@ int node_restore_place(const struct point *point, const struct florin_config *co
         printf("made %s for node %" PRIu64 " of cluster %s\n", configs[i].data_dir,
                configs[i].node_id, configs[i].cluster_id);
     }
-    if (options->closed || machine_reopening(m)->phase != CLUSTER_OPEN) {
-        printf("the cluster starts closed%s; see docs/operating/reopening.md\n",
-               options->closed ? "" : ", because the backup's cluster was not open");
-    }
+    puts(NODE_STARTS_CLOSED);
     return 0;
 }
 

@@ -8,7 +8,8 @@
  *
  * All nodes must be restored from the same backup with the same `member` lines; then they are one
  * cluster that stands where the backup was taken: every key, id and balance holds, and an id that
- * was decided before is answered as it was. */
+ * was decided before is answered as it was. It starts closed, so that lost transactions can be
+ * resent before players return. */
 #ifndef FLORIN_RESTORE_H
 #define FLORIN_RESTORE_H
 
@@ -20,7 +21,6 @@ struct disk;
 struct restore_options {
     uint64_t
         generation;    /* of a plan, whose nodes keep their cluster_id (restore_planned.h); or 0 */
-    bool closed;       /* start closed, until `florinctl cluster open` */
     bool drill;        /* a practice copy, which calls no other cluster */
     bool verified;     /* the plan has verified these books */
     bool verify_later; /* otherwise, leave that to the running node */

@@ -184,10 +184,8 @@ static int check_fitness(const struct florin_config *c, struct machine *m,
 static int restore_point(const struct planned_restore *given, const struct florin_config *config,
                          const struct plan_point *wanted, uint64_t generation, struct fault *fault)
 {
-    struct restore_options options = {.generation = generation,
-                                      .closed = true,
-                                      .drill = given->drill,
-                                      .verify_later = given->verify_later};
+    struct restore_options options = {
+        .generation = generation, .drill = given->drill, .verify_later = given->verify_later};
     struct origin origin;
     struct point point = {0};
     struct disk lock;

@@ -20,6 +20,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "consensus/membership/births.h"
 #include "consensus/os/disk_io.h"
 #include "node/datadir/format.h"
 #include "node/datadir/recover.h"
@@ -69,6 +70,7 @@ static int open_survivor_log(struct survivor *s, const struct florin_config *con
         s->disk.release(s->disk.impl);
         return -1;
     }
+    s->is_old_copy = births_is_old_copy(&s->disk);
     generation_name(config->cluster_id, s->lineage.generation, s->cluster_name);
     return 0;
 }
@@ -327,6 +329,7 @@ int recover_read_other(const struct florin_config *config, bool verify_later,
         other->stopped_early = !s.tried.applies && s.tried.divergence.index == 0;
     }
     snprintf(other->name, sizeof other->name, "%" PRIu64, config->node_id);
+    other->is_old_copy = s.is_old_copy;
     other->term = s.last_term;
     other->index = s.last_index;
     survivor_close(&s);

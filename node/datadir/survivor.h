@@ -22,6 +22,7 @@ struct survivor {
     struct disk disk;
     struct log *log;
     struct lineage lineage;
+    bool is_old_copy;                    /* a start has shown that this node had newer data */
     char cluster_name[SHORT_ID_MAX + 1]; /* with its generation */
     char state[SURVIVOR_PATH_BYTES];     /* its LMDB file */
     uint64_t last_index, last_term;

@@ -3,7 +3,7 @@
  * damage to a record's header, in LMDB's own code.
  *
  * Guarantee: such a node ends at once with EXIT_FATAL and a last line that names the file and the
- * remedy. A signal that has nothing to do with the state ends it as ever, core dump and all.
+ * remedy. A signal that has nothing to do with the state ends it as ever.
  * If the main loop was applying a command, a last line names it: after a failed assertion, a bad
  * address, or the watchdog's SIGABRT. */
 #ifndef FLORIN_CRASH_H

@@ -2,7 +2,7 @@
  * keeps a node that is to start closed from opening by a mere restart.
  *
  * The phase is normally replicated state. But a state below feature level 3 has no phase, so a node
- * that was restored with --closed also records in the file `restored` that it is closed. The node
+ * that was restored also records in the file `restored` that it is closed. The node
  * then stays closed, across restarts, until the replicated state holds a phase that the new
  * cluster itself has decided. */
 #ifndef FLORIN_PHASE_KEEPER_H

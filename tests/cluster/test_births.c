@@ -280,6 +280,9 @@ static void an_old_copy_is_recovered(struct test *t, long seq)
     cluster_start(c, 0);
     cluster_wait_ready(c);
     look_wait(c, 0, "applied_seq", seq);
+    if (cluster_ctl(c, c->operator_key, "cluster", "open") != 0) {
+        cluster_die(c, "the recovered node does not open");
+    }
     place_bets(c, &t->http, 0, 8 * BETS, BETS);
 }
 

@@ -110,6 +110,7 @@ start() { # N ENDPOINT
 
 start 3 "$node3"
 export FLORIN_ENDPOINTS=$node3
+"$florinctl" cluster open >"$run/out" || fail "open"
 for i in $(seq "$bets"); do
     "$florinctl" bet "bet-$i" bob EUR 1 --json >"$run/answer"
     expect "bet $i" "$(sed -n "${i}p" "$run/acknowledged")" "$(member seq <"$run/answer")"

@@ -37,8 +37,11 @@ test('a member that joins after the copy was found does not learn that copy', as
   await node.kill();
   const said = node.log().slice(since);
 
+  const inspect = () => cluster.ctlOk('recover', '--config', node.writeConfig());
+  assert.match(await inspect(), /old copy +this node has had newer data/);
   renameSync(node.dataDir, old);
   renameSync(current, node.dataDir);
+  assert.doesNotMatch(await inspect(), /old copy/);
   await Promise.all([first, second, node].map((each) => each.start().ready()));
   await waitFor('every link of the new member', async () => {
     const { members } = (await joined.request('operator', 'GET', '/v1/cluster')).body;

@@ -207,6 +207,11 @@ static void fail_over(struct test *t, const char *point)
         }
         snprintf(options, sizeof options, "--follow \"$d/node%d/before-recovery/lead\"", lead + 1);
     }
+    cluster_start_all(&t->cluster);
+    cluster_wait_ready(&t->cluster);
+    if (cluster_ctl(&t->cluster, t->cluster.operator_key, "cluster", "open") != 0) {
+        cluster_die(&t->cluster, "at \"%s\" the recovered cluster did not open", point);
+    }
 }
 
 static void try_point(struct test *t, const char *point, int n)

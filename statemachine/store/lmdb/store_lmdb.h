@@ -12,6 +12,7 @@
 #ifndef FLORIN_STORE_LMDB_H
 #define FLORIN_STORE_LMDB_H
 
+#include <limits.h>
 #include <lmdb.h>
 #include <pthread.h>
 #include <stdbool.h>
@@ -181,8 +182,8 @@ struct store_lmdb {
     bool absent[TABLE_COUNT]; /* not in this reader's snapshot */
     bool *damaged;            /* a copy's: becomes true when it is, and this node may be whole */
     bool borrowed;            /* a view: the environment is another's */
-    char folder[256];         /* these two for messages */
-    char file[272];
+    char folder[PATH_MAX];
+    char file[PATH_MAX + sizeof "/data.mdb"];
     void (*on_damage)(void *context, const struct fault *fault);
     void *context;
 };

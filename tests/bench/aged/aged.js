@@ -76,7 +76,7 @@ async function failover(ledger, note) {
   await evict(node.dataDir);
   const recovery = await secondsOf(() => cluster.ctlOk('recover', '--config', node.writeConfig(), '--yes', '--verify-later'));
   await serve(ledger, async (ready) => {
-    const serving = await secondsOf(() => ledger.send(SINGLE, seconds, 1).then(() => reportAnswered(ledger)));
+    const serving = await secondsOf(() => cluster.open().then(() => ledger.send(SINGLE, seconds, 1)).then(() => reportAnswered(ledger)));
     note('failover until a bet and a report (s)', recovery + ready + serving);
   });
   // A verification would run beside the next measurement.

@@ -106,10 +106,12 @@ test('the phase is replicated: to a new node, into a backup, and through a recov
   const [node] = cluster.nodes;
   const source = cluster.id;
   await backUp(cluster);
-  const digest = await restore(cluster, () => []);
+  const digest = await restore(cluster);
+  await waits(bet(node, 'b1'));
+  await cluster.open();
   assert.equal((await bet(node, 'b1')).status, 200);
   const [event] = await auditEvents(cluster, 'cluster_restore');
-  assert.equal(event.detail, `source=${source} seq=1 digest=${digest} closed=false drill=false`);
+  assert.equal(event.detail, `source=${source} seq=1 digest=${digest} closed=true drill=false`);
 
   await backUp(cluster);
   await restore(cluster);
@@ -127,12 +129,12 @@ test('the phase is replicated: to a new node, into a backup, and through a recov
   assert.equal((await auditEvents(cluster, 'cluster_restore')).length, 3);
 });
 
-test('recover --closed is audited even if the level was raised after the last checkpoint', async (t) => {
+test('a recovery is audited even if the level was raised after the last checkpoint', async (t) => {
   const cluster = await start(t, 1);
   const [node] = cluster.nodes;
   await node.kill();
   const config = node.writeConfig();
-  await cluster.ctlOk('recover', '--config', config, '--cluster-id', 'second', '--yes', '--closed');
+  await cluster.ctlOk('recover', '--config', config, '--cluster-id', 'second', '--yes');
   cluster.id = 'second';
   await node.start().ready();
   await waits(bet(node, 'b1'));
@@ -142,7 +144,7 @@ test('recover --closed is audited even if the level was raised after the last ch
   assert.equal(await balance(cluster, 'alice'), 99);
 });
 
-test('nodes that were restored with different options agree', async (t) => {
+test('--closed is accepted, and changes nothing', async (t) => {
   const cluster = await start(t, 2);
   await backUp(cluster);
   await restore(cluster, ({ id }) => (id === 1 ? [] : ['--closed']));

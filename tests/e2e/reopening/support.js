@@ -15,7 +15,7 @@ export async function backUp(cluster, ...options) {
 }
 
 /** Loses every node, and restores them from the file "backup". `optionsOf` gives a node's options. */
-export async function restore(cluster, optionsOf = () => ['--closed']) {
+export async function restore(cluster, optionsOf = () => []) {
   const { digest } = JSON.parse(await cluster.ctlOk('--json', 'verify', 'backup'));
   await Promise.all(cluster.nodes.map((node) => node.kill()));
   cluster.nodes = [...cluster.founders];

@@ -204,6 +204,7 @@ test('a restore brings the reports of its backup, and any later ones are discard
     writeFileSync(database(node), old);
     await node.start().ready();
     assert.equal(await staked(node), expected);
+    if (expected === 1) await cluster.open();
     await bet(cluster);
   }
 });

@@ -31,6 +31,7 @@ test('the old majority stops when it meets the recovered node, and the archiver 
 
   assert.equal((await recover(survivor, '--yes', '--archive', archive)).code, 0);
   await survivor.start().ready();
+  await cluster.open();
   const payout = { id: 'out', player: 'ann', currency: 'EUR', amount: '1000', gateway: 'bank' };
   await cluster.ok('gateway', 'POST', '/v1/withdrawals', payout);
   await cluster.ctlOk('archive', archive);

@@ -23,7 +23,7 @@ const [behind, killed, best] = standbys;
 
 const recover = (node, ...options) => eu.ctl('recover', '--config', node.writeConfig(), '--verify-later', ...options);
 const otherOf = async (node) => /survivor: (--other) (\S+)/.exec((await recover(node)).stdout).slice(1);
-const lead = (node, ...options) => recover(node, '--lead', '--closed', '--yes', ...options);
+const lead = (node, ...options) => recover(node, '--lead', '--yes', ...options);
 const leadLog = (node) => join(node.dataDir, 'before-recovery/lead');
 const follow = (node, dir = leadLog(best)) => recover(node, '--follow', dir, '--yes');
 const undoRecovery = (node) =>
@@ -89,7 +89,7 @@ test('a survivor that is ahead, further behind or of another shard is refused', 
 test('a repeated lead refuses what it would ignore, and can be undone', async () => {
   const [own, first, second] = await Promise.all([best, behind, killed].map(otherOf));
   await succeeds(recover(best, '--lead', '--yes', ...first));
-  for (const added of [['--closed'], second, ['--archive', eu.path('archive')]]) {
+  for (const added of [second, ['--archive', eu.path('archive')]]) {
     await assertFails(recover(best, '--lead', '--yes', ...first, ...added), /too late to add/);
   }
   undoRecovery(best);

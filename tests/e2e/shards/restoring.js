@@ -13,6 +13,7 @@ export const once = (cluster, ...request) => cluster.nodes[0].request(...request
 export const accepts = async (cluster, key) =>
   (await once(cluster, key, 'GET', '/v1/whoami')).status !== 401;
 
+// It then opens the cluster, unless `flags` has --closed.
 export async function restoreInto(cluster, file, flags) {
   const [node] = cluster.nodes;
   await node.kill();
@@ -23,6 +24,7 @@ export async function restoreInto(cluster, file, flags) {
   assert.equal(code, 0, stderr);
   cluster.restoreWarnings = stderr;
   await node.start().ready();
+  if (!flags.includes('--closed')) await cluster.open();
   return cluster;
 }
 

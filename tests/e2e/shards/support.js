@@ -17,7 +17,7 @@ export async function statuses(cluster) {
   return shards.map(({ status }) => status).join();
 }
 
-/** Replaces the data of a one-node shard by its file "backup". */
+/** Replaces the data of a one-node shard by its file "backup", and opens it. */
 export async function restore(cluster) {
   const [node] = cluster.nodes;
   await node.kill();
@@ -26,6 +26,7 @@ export async function restore(cluster) {
   [cluster.id] = stderr.match(/(?<=ends with )restored-[0-9a-f]+/);
   await cluster.ctlOk('restore', 'backup', '--config', node.writeConfig());
   await node.start().ready();
+  await cluster.open();
 }
 
 /** Runs `body` while a one-node shard is down. */

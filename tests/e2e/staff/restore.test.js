@@ -33,6 +33,7 @@ test('a narrowing wins over a change that did not know it, and a later widening 
   await replaced.stop();
   await home.ctlOk('recover', '--config', replaced.writeConfig(), '--yes');
   await replaced.start().ready();
+  await home.open();
   await site.repair();
 
   for (const via of [home, s2, s3]) {
