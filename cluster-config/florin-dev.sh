@@ -6,6 +6,7 @@
 # child asks the kernel to kill it when its parent ends, so nothing outlives a killed script. The
 # supervisor exists because `advance` restarts the node while the script waits for its command.
 set -euo pipefail
+export -n SHELLOPTS # or every shell that this script starts would get those options
 
 . cluster-config/demo-data.sh
 
@@ -210,16 +211,18 @@ run_until_interrupted() {
 }
 
 # This script's variables, such as `port`, have overwritten any of the caller's with the same names.
+# SHELLOPTS is read-only, so only `env` can give the command the caller's value.
 restore_variables() {
     while IFS= read -rd ''; do
         [[ ! $REPLY =~ ^[a-z_]+= || $REPLY =~ ^(_|no_proxy)= ]] || export "${REPLY?}"
+        [[ $REPLY != SHELLOPTS=* ]] || FLORIN_SHELLOPTS=$REPLY
     done </proc/$$/environ
 }
 
 run_command() { # COMMAND...
     local code=0
-    (echo $BASHPID >"$dir/command" && restore_variables && exec setpriv --pdeathsig KILL -- "$@") ||
-        code=$?
+    (echo $BASHPID >"$dir/command" && restore_variables &&
+        exec env ${FLORIN_SHELLOPTS:+"$FLORIN_SHELLOPTS"} setpriv --pdeathsig KILL -- "$@") || code=$?
     rm -f "$dir/command"
     [ ! -e "$dir/ended" ] || echo "florin-dev: the node had ended: $(last_log_line)" >&2
     exit "$code"

@@ -20,6 +20,12 @@ bool id_valid(struct slice id);
  * id_valid needs feature level 2. Ids are compared as bytes, without Unicode normalization. */
 bool long_id_valid(struct slice id);
 
+/* Whether the id is "." or "..", which browsers and most HTTP clients remove from a URL's path. */
+static inline bool id_is_dot_segment(struct slice id)
+{
+    return slice_is(id, ".") || slice_is(id, "..");
+}
+
 /* Whether an id that is valid or absent needs feature level 2. */
 static inline bool id_is_long(struct slice id)
 {

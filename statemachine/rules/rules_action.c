@@ -37,6 +37,24 @@ bool rules_may_act(const struct state *s, const struct command *c, struct decisi
     return true;
 }
 
+/* The principal of the key that the command is about, or an empty slice. */
+static struct slice key_owner(const struct state *s, const struct command *c)
+{
+    struct key k;
+
+    switch (c->type) {
+    case COMMAND_KEY_CREATE:
+    case COMMAND_SSO_LINK:
+        return c->principal;
+    case COMMAND_KEY_UPDATE:
+    case COMMAND_SIGN_ON:
+    case COMMAND_SIGN_OUT:
+        return TRY(state_key, s, c->name, &k) ? k.principal : slice_of("");
+    default:
+        return slice_of("");
+    }
+}
+
 void rules_write_action(struct state *s, const struct command *c, const struct decision *d)
 {
     bool other = c->type == COMMAND_ACTION; /* than what the ledger does by itself */
@@ -50,6 +68,11 @@ void rules_write_action(struct state *s, const struct command *c, const struct d
 
     bytes_clear(&s->spare);
     action_describe(c, &s->spare);
+    const struct slice owner = key_owner(s, c);
+
+    if (owner.len > 0 && !is_legacy(s, LEGACY_OWNERLESS_KEYS)) {
+        action_name_owner(owner, &s->spare);
+    }
     a.detail = d->detail.len > 0 ? d->detail : slice_of_bytes(&s->spare);
     state_append_action(s, &a, c->origin);
 }

@@ -30,7 +30,7 @@ enum index_kind {
      * on, and the actions that follow that record. */
     INDEX_PERSON = 24,    /* record_person */
     INDEX_ACTION_BY = 25, /* principal; the position is the action's number */
-    INDEX_ACTION_ON = 26, /* subject; likewise */
+    INDEX_ACTION_ON = 26, /* subject, and action_owner; likewise */
 };
 
 enum {

@@ -96,25 +96,6 @@ test("a server's or a proxy's error after a write leaves the outcome unknown", a
   }
 });
 
-// The command that repeats such a write finds the secret gone, and so cannot warn.
-test('a write with an unknown outcome warns of what it may have ended', async (t) => {
-  const failing = await failingAfterWrite(t, 500, '{"code":"internal"}');
-  const secret = (name) => ['--secret-file', cluster.write(name, `${name}-`.repeat(8))];
-  await cluster.ctlOk('provider', 'add', 'flaky', '--dialect', 'beexar', ...secret('first'));
-  await cluster.ctlOk('provider', 'dialect', 'flaky', ...secret('typo'));
-  assert.match((await cluster.ctl('provider', 'dialect', 'flaky', ...secret('right'), ...failing)).stderr, /ends it NOW/);
-});
-
-test('a second rotation says that it has ended the secret in use', async () => {
-  const secret = (name) => ['--secret-file', cluster.write(name, `${name}-`.repeat(8))];
-  const rotate = async (name) => (await cluster.ctl('provider', 'dialect', 'acme', ...secret(name))).stderr;
-  await cluster.ctlOk('provider', 'add', 'acme', '--dialect', 'beexar', ...secret('first'));
-  assert.doesNotMatch(await rotate('typo'), /ends it/);
-  assert.match(await rotate('right'), /ends it NOW.*bring it back/);
-  await cluster.ctlOk('provider', 'dialect', 'acme', '--overlap', '0');
-  assert.doesNotMatch(await rotate('later'), /ends it/);
-});
-
 test('the history shows which way each amount went', async () => {
   await cluster.addPlayer('cy', '100');
   await cluster.ctlOk('correction', 'add', 'down', 'cy', 'EUR', '-30', '--reason', 'r');

@@ -112,6 +112,17 @@ test('paths are neither decoded nor normalised before routing', async () => {
   }
 });
 
+test('nothing new gets an id that a URL cannot carry', async () => {
+  const calls = [
+    ['operator', 'providers', 'id'], ['operator', 'gateways', 'id'], ['operator', 'currencies', 'code'],
+    ['operator', 'rule-sets', 'id'], ['platform', 'players', 'id'],
+  ];
+  for (const [who, path, field] of calls) {
+    for (const id of ['.', '..']) assert.equal((await node.request(who, 'POST', `/v1/${path}`, { [field]: id })).body.code, 'bad_id', path);
+    assert.equal((await node.request(who, 'POST', `/v1/${path}`, { [field]: '...' })).status, 201, path);
+  }
+});
+
 test('file serving, WebDAV, CGI and CORS are unreachable', async () => {
   const headers = { origin: 'http://x', 'access-control-request-method': 'GET' };
   for (const method of ['GET', 'PUT', 'OPTIONS', 'PROPFIND']) {

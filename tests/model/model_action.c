@@ -66,6 +66,28 @@ static void note_return(struct model *m, const struct command *c, const struct o
     bytes_append(detail, text, (size_t)len);
 }
 
+/* From level 10, an event about a key begins with that key's principal. */
+static void note_owner(struct model *m, const struct command *c, struct bytes *detail)
+{
+    struct slice owner = c->type == COMMAND_KEY_CREATE ? c->principal : slice_of("");
+    char text[ACTION_DETAIL_MAX];
+
+    if (c->type == COMMAND_KEY_UPDATE) {
+        struct table_key name = table_key1(c->name);
+        const struct m_key *k = table_at(&m->keys, &name);
+
+        owner = k->exists ? k->principal : owner;
+    }
+    if (owner.len == 0 || !m->level_10) {
+        return;
+    }
+    int len = snprintf(text, sizeof text, "owner=%.*s%s%.*s", (int)owner.len, owner.base,
+                       detail->len > 0 ? " " : "", (int)detail->len, (const char *)detail->base);
+
+    bytes_clear(detail);
+    bytes_append(detail, text, (size_t)len);
+}
+
 void model_write_action(struct model *m, const struct command *c, const struct outcome *o)
 {
     crypto_generichash_state hash;
@@ -80,6 +102,7 @@ void model_write_action(struct model *m, const struct command *c, const struct o
     }
     bytes_append(&detail, m->detail.base, m->detail.len);
     note_return(m, c, o, &detail);
+    note_owner(m, c, &detail);
     m->actions = must(reallocarray(m->actions, m->n_actions + 1, sizeof *m->actions));
     a = &m->actions[m->n_actions];
     *a = (struct action){

@@ -1,5 +1,6 @@
 // The frame around every page: navigation, search box and cluster status.
 /** @import {Cluster} from './lib/types.js' */
+import { ApiError } from './lib/api.js';
 import { div, fill, h } from './lib/dom.js';
 import { otherConsoles, readCluster, readShards, warningsOf } from './lib/health.js';
 import { unresolved } from './lib/outbox.js';
@@ -23,6 +24,7 @@ import { button, clipped, empty, muted, notice } from './ui/widgets.js';
  */
 const HEALTH = {
   healthy: ['good', 'Healthy'],
+  online: ['good', 'Online'],
   degraded: ['warn', 'Degraded'],
   closed: ['bad', 'Closed',
     'Closed after a restore. Balances may lack the last transactions, and players, providers and ' +
@@ -36,9 +38,18 @@ const HEALTH = {
     'This node is not responding. The console keeps trying, and also runs on the other nodes.'],
 };
 
-/** @param {Cluster | null} cluster */
+/**
+ * A key without the scope `read` is refused the cluster's status, but the refusal shows that the
+ * node responds.
+ * @param {unknown} error
+ */
+function healthAfter(error) {
+  if (!(error instanceof ApiError) || error.status !== 403) return HEALTH.offline;
+  return error.noLeader ? HEALTH.noLeader : HEALTH.online;
+}
+
+/** @param {Cluster} cluster */
 async function readHealth(cluster) {
-  if (!cluster) return HEALTH.offline;
   if (cluster.leader === null) return HEALTH.noLeader;
   const shards = cluster.shard ? await readShards() : [];
   const phases = [cluster, ...(shards ?? [])].map(({ phase }) => phase);
@@ -66,13 +77,14 @@ const nodeLinks = (cluster) => otherConsoles(cluster).map(({ id, url }) => {
 async function watchHealth(indicator, banner) {
   for (let shown, lastSeen; ; await sleep(2000)) {
     if (document.hidden) continue;
-    const cluster = await readCluster().catch(() => null);
-    const health = await readHealth(cluster);
+    let failure;
+    const cluster = await readCluster().catch((error) => void (failure = error));
+    const health = cluster ? await readHealth(cluster) : healthAfter(failure);
     lastSeen = cluster ?? lastSeen;
     if (health === shown) continue;
     const [tone, text, warning] = (shown = health);
     fill(indicator, h('span', `status ${tone}`, text));
-    const elsewhere = !cluster && lastSeen ? nodeLinks(lastSeen) : [];
+    const elsewhere = health === HEALTH.offline && lastSeen ? nodeLinks(lastSeen) : [];
     fill(banner, warning && notice(tone, [warning, elsewhere.flatMap((link) => [' ', link, '.'])]));
   }
 }

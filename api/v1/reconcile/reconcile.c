@@ -362,8 +362,8 @@ static int serve(struct exchange *x, int (*work)(struct exchange *x, struct job 
         x->release = free;
     } else {
         bytes_release(&job.unread);
-        bytes_release(&job.merchant_id);
     }
+    bytes_release(&job.merchant_id);
     return rc;
 }
 

@@ -31,6 +31,7 @@
 #include "api/v1/render.h"
 #include "api/v1/sso/oidc.h"
 #include "api/v1/staff/key_rights.h"
+#include "api/v1/staff/key_owner.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 
@@ -303,7 +304,7 @@ static int link_by_operator(struct exchange *x, const struct sso_settings *setti
 
     make_key_id(settings->issuer, c.id, id);
     c.name = slice_of(id);
-    if (commands_apply(x, &c) != 0) {
+    if (key_owner_check(x, &c, NULL, &(uint64_t){0}) != 0 || commands_apply(x, &c) != 0) {
         if (x->problem.verdict == VERDICT_ALREADY_EXISTS) {
             snprintf(x->problem.detail, sizeof x->problem.detail,
                      "The principal has another role, or the subject is already linked. To link "
@@ -322,18 +323,22 @@ static int link_by_operator(struct exchange *x, const struct sso_settings *setti
 
 int handle_sso_link(struct exchange *x)
 {
+    struct link {
+        struct command c;
+        bool same_owner;
+    } link = {.c.type = COMMAND_SSO_LINK};
     static const struct field fields[] = {
-        {"principal", FIELD_ID, offsetof(struct command, principal), true},
-        {"role", FIELD_ROLE, offsetof(struct command, role), true},
-        {"subject", FIELD_LONG_ID, offsetof(struct command, id), true},
+        {"principal", FIELD_ID, offsetof(struct link, c.principal), true},
+        {"role", FIELD_ROLE, offsetof(struct link, c.role), true},
+        {"subject", FIELD_LONG_ID, offsetof(struct link, c.id), true},
+        {"same_owner", FIELD_BOOL, offsetof(struct link, same_owner), false},
     };
-    struct command c = {.type = COMMAND_SSO_LINK};
 
-    if (fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0) {
+    if (fields_read(x->tree.root, fields, COUNT(fields), &link, &x->problem) != 0) {
         return -1;
     }
-    if (c.role == ROLE_PROVIDER || c.role == ROLE_GATEWAY) {
+    if (link.c.role == ROLE_PROVIDER || link.c.role == ROLE_GATEWAY) {
         return field_wrong(&fields[1], "platform, operator or auditor", &x->problem);
     }
-    return with_settings(x, link_by_operator, &c);
+    return with_settings(x, link_by_operator, &link.c);
 }

@@ -4,7 +4,8 @@
  * do not shift the pages.
  *
  * The search does not cover the ledger's entries, so it does not show all that a person did; the
- * activity report (activity.c) has both. An event has only one subject. The subject of a decision
+ * activity report (activity.c) has both. An event has only one subject, but an event about a key is
+ * also found by the key's owner. The subject of a decision
  * on an approval is the approval, so a search for the player does not find that decision.
  *
  * A search shares the main loop with bets, so a page examines only a bounded number of events

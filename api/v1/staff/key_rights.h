@@ -14,8 +14,8 @@
         "expires_at", FIELD_SKIP, 0, false                                                         \
     }
 
-/* Reads those three members of `object`. *sets gets the SET_ bit of each member that is present. A
- * null counts as present, and means no restriction. Returns 0, or -1 with the problem. */
+/* Reads those three members of `object`. *sets gets the SET_ bit of each member that is present.
+ * Returns 0, or -1 with the problem. */
 int key_rights_read(const struct value *object, struct rights *r, uint32_t *sets,
                     struct problem *problem);
 

@@ -20,8 +20,12 @@ static void note_event(struct listing *l, const struct listed *listed)
     struct key_history *history = l->context;
     struct slice detail = a->detail;
 
-    if (a->verdict != VERDICT_APPLIED) {
+    /* The list also has the keys of a principal whose name is this key's id. */
+    if (a->verdict != VERDICT_APPLIED || !slice_equal(a->subject, l->query.id)) {
         return;
+    }
+    if (action_owner(a).len > 0) {
+        slice_cut(&detail, ' ');
     }
     if (slice_is(a->call, "sso_link")) {
         history->is_enabled_later = true;

@@ -3,9 +3,10 @@
  * `key add --if-missing` can be repeated by a script. An existing key counts as a success only if
  * it is the key that was asked for: enabled, and with the same principal, role, rights and secret.
  *
- * A person's key with scopes gets an allowance of none unless --allowance is given, so a forgotten
- * option does not let the person move any amount. After restricting a person's key, `key add` and
- * `key set` warn of that person's enabled keys that have no allowance. */
+ * The server gives a person's key with scopes an allowance of none, unless the request has one.
+ * `key add` states that default, so that it can compare an existing key. After restricting a
+ * person's key, `key add` and `key set` warn of that person's enabled keys that have no allowance.
+ */
 #include "cluster-config/config/secret.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/ctl_named.h"
@@ -119,6 +120,32 @@ static bool names_staff_rights(const json_t *body)
             json_is_array(json_object_get(body, "allowance")));
 }
 
+/* Adds the options other than the rights. A null in `body` stands for `any` or `never`, which a new
+ * key must ask for only where the server has another default. */
+static void put_choices(const struct ctl *ctl, json_t *body)
+{
+    const bool has_scopes = json_is_array(json_object_get(body, "scopes"));
+    json_t *clear = json_array();
+
+    if (ctl_flag(ctl, "service")) {
+        json_object_set_new(body, "service", json_true());
+    } else if (has_scopes && !ctl_flag(ctl, "allowance")) {
+        json_object_set_new(body, "allowance", json_array());
+    } else if (has_scopes && json_is_null(json_object_get(body, "allowance"))) {
+        json_array_append_new(clear, json_string("allowance"));
+    }
+    if (ctl_flag(ctl, "same-owner")) {
+        json_object_set_new(body, "same_owner", json_true());
+        if (json_is_null(json_object_get(body, "expires_at"))) {
+            json_array_append_new(clear, json_string("expires_at"));
+        }
+    }
+    if (json_array_size(clear) > 0) {
+        json_object_set(body, "clear", clear);
+    }
+    json_decref(clear);
+}
+
 static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
 {
     struct credential_text credential = {.key = ""};
@@ -134,11 +161,7 @@ static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
         json_decref(body);
         return CTL_USAGE;
     }
-    if (ctl_flag(ctl, "service")) {
-        json_object_set_new(body, "service", json_true());
-    } else if (json_is_array(json_object_get(body, "scopes")) && !ctl_flag(ctl, "allowance")) {
-        json_object_set_new(body, "allowance", json_array());
-    }
+    put_choices(ctl, body);
     if (ctl->options.credential_file != NULL) {
         if (config_read_credential_file(ctl->options.credential_file, &credential, &fault) != 0) {
             json_decref(body);
@@ -233,14 +256,16 @@ static int ctl_key_enable(struct ctl *ctl, char **args, int n_args)
 
 const struct ctl_command ctl_key_commands[] = {
     {"key add",
-     "PRINCIPAL ROLE " KEY_RIGHTS_USAGE " [--service] [--credential-file FILE] [--if-missing]", 2,
-     2, CTL_OPERATOR, ctl_key_add,
+     "PRINCIPAL ROLE " KEY_RIGHTS_USAGE
+     " [--service] [--same-owner] [--credential-file FILE] [--if-missing]",
+     2, 2, CTL_OPERATOR, ctl_key_add,
      "Create an API key. ROLE is provider, gateway, platform, operator or auditor. The new secret "
      "is shown once, unless KEYID.SECRET is read from FILE. A platform key takes scopes, and an "
      "allowance "
      "such as EUR:500,USD:600: what its principal may move in a day without approval. With scopes, "
      "the default allowance is none. --service makes a key with scopes for a back end instead of a "
-     "person. A date expires at its start, UTC.",
+     "person. A date expires at its start, UTC. --same-owner confirms a further key for a name in "
+     "use, which by default expires with that owner's newest key.",
      .shards = CTL_ALL_SHARDS},
     {"key set", "KEY_ID " KEY_RIGHTS_USAGE, 1, 1, CTL_OPERATOR, ctl_key_set,
      "Change a key's scopes, allowance or expiry. What is left out stays as it is.",

@@ -104,15 +104,17 @@ static int sign_out(struct ctl *ctl, char **args, int n_args)
 static int link_subject(struct ctl *ctl, char **args, int n_args)
 {
     (void)n_args;
-    return ctl_named_call(
-        ctl, "POST", "/v1/sso", "links",
-        json_pack("{ssssss}", "principal", args[0], "role", args[1], "subject", args[2]));
+    return ctl_named_call(ctl, "POST", "/v1/sso", "links",
+                          json_pack("{ss ss ss so*}", "principal", args[0], "role", args[1],
+                                    "subject", args[2], "same_owner",
+                                    ctl_flag(ctl, "same-owner") ? json_true() : NULL));
 }
 
 const struct ctl_command ctl_sign_on_commands[] = {
-    {"key link", "PRINCIPAL ROLE SUBJECT", 3, 3, CTL_OPERATOR, link_subject,
+    {"key link", "PRINCIPAL ROLE SUBJECT [--same-owner]", 3, 3, CTL_OPERATOR, link_subject,
      "Let the person whom the identity provider calls SUBJECT sign on as PRINCIPAL. ROLE is "
-     "platform, operator or auditor. SUBJECT may start with a hyphen.",
+     "platform, operator or auditor. SUBJECT may start with a hyphen. --same-owner confirms "
+     "that the keys which PRINCIPAL already has are this person's.",
      .shards = CTL_ALL_SHARDS, .flags = CTL_LAST_IS_FOREIGN},
     {"sign-on", "REDIRECT_URI", 1, 1, CTL_NOBODY, sign_on,
      "Sign on through the identity provider, and print a credential for FLORIN_KEY. REDIRECT_URI "

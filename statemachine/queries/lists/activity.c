@@ -108,7 +108,8 @@ static bool wants_action(const struct query *q, const struct action *a)
 {
     struct slice prefix = q->list.prefix;
 
-    return step_matches(q->principal, a->by.principal) && step_matches(q->id, a->subject) &&
+    return step_matches(q->principal, a->by.principal) &&
+           (step_matches(q->id, a->subject) || step_matches(q->id, action_owner(a))) &&
            a->call.len >= prefix.len &&
            step_matches(prefix, (struct slice){a->call.base, prefix.len});
 }

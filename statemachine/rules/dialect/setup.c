@@ -25,6 +25,11 @@ void rules_dialect_change(struct state *s, const struct command *c, const struct
         *verdict = VERDICT_IDS_SCOPE_FIXED;
         return;
     }
+    if (!is_legacy(s, LEGACY_CUTS_OVERLAPS) &&
+        dialect_change_cuts_overlap(&settings, &change, s->clock_ms)) {
+        *verdict = VERDICT_OVERLAP_RUNNING;
+        return;
+    }
     dialect_settings_apply(&settings, &change, s->clock_ms,
                            !is_legacy(s, LEGACY_FORGETS_ENDED_KEYS));
     state_put_dialect(s, c->name, &settings);

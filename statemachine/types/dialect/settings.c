@@ -161,6 +161,13 @@ unsigned dialect_change_level(struct slice payload)
                : FEATURE_LEVEL_2;
 }
 
+bool dialect_change_cuts_overlap(const struct dialect_settings *settings,
+                                 const struct dialect_change *change, uint64_t now_ms)
+{
+    return change->to.key.len > 0 && !(change->sets_overlap && change->overlap_s == 0) &&
+           settings->previous_key.len > 0 && settings->previous_until_ms > now_ms;
+}
+
 void dialect_settings_apply(struct dialect_settings *settings, const struct dialect_change *change,
                             uint64_t now_ms, bool keeps_end)
 {

@@ -73,6 +73,11 @@ int dialect_change_decode(struct slice payload, struct dialect_change *change);
 /* The feature level that a payload needs. */
 unsigned dialect_change_level(struct slice payload);
 
+/* Whether the change is a second rotation, which would end a previous key that is still valid. A
+ * rotation with an overlap of 0 asks for that, and does not count. */
+bool dialect_change_cuts_overlap(const struct dialect_settings *settings,
+                                 const struct dialect_change *change, uint64_t now_ms);
+
 /* Merges a change into the settings. A new key makes the current key the previous key. A previous
  * key whose overlap has ended is dropped. previous_until_ms then becomes 0, unless `keeps_end`
  * (feature level 4) keeps it as a record of that end. */

@@ -50,7 +50,7 @@ await play(2);
 for (const player of ['bob', 'carol']) await cluster.addPlayer(player);
 const [, kept, , lost] = await cluster.ledger();
 const lostEvent = await newestEvent();
-const lostId = await firstEvent('from=4&ids=hash');
+const lostId = await firstEvent('from=4');
 await restore(cluster);
 
 const lostPositions = async () => [
@@ -81,9 +81,9 @@ test('a hash exposes a position that the ledger has reached again', async () => 
 });
 
 test('a position that survived resumes', async () => {
-  assert.equal(await firstEvent('', 0), '1');
-  assert.equal(await firstEvent('', `2-${kept.hash}`), '3');
-  assert.equal(await firstEvent(`from=3&prev_hash=${kept.hash}`, 3), '4');
+  assert.equal(await firstEvent('ids=seq', 0), '1');
+  assert.equal(await firstEvent('ids=seq', `2-${kept.hash}`), '3');
+  assert.equal(await firstEvent(`from=3&prev_hash=${kept.hash}&ids=seq`, 3), '4');
   assert.equal(await page(`/v1/ledger?from=1&prev_hash=${'0'.repeat(64)}`), 5);
   assert.ok((await page(`/v1/audit?from=${keptEvent.number + 1}&prev_hash=${keptEvent.hash}`)) > 0);
 });
@@ -107,8 +107,8 @@ test('a node that cannot reach a leader does not reject a position ahead of it',
   await Promise.all(others.map((node) => node.kill()));
   behind.start();
   await three.ok(null, 'GET', '/healthz');
-  assert.equal(await firstEvent('', 2, behind), '503 unavailable');
+  assert.equal(await firstEvent('ids=seq', 2, behind), '503 unavailable');
   await others[0].start().ready();
   await behind.ready();
-  assert.equal(await firstEvent('', 2, behind), '3');
+  assert.match(await firstEvent('', 2, behind), /^3-/);
 });

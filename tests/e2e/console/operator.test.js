@@ -42,7 +42,7 @@ test('an operator adds a provider, sets its policies and rotates its credentials
 
   await tab.perform('Rotate credential', { Secret: 'second' });
   await tab.prepare('Rotate credential', { Secret: 'third' });
-  await tab.see('the credential from before the last rotation ends at once', tab.dialog);
+  await tab.see('The last rotation is not finished', tab.dialog);
   await tab.page.keyboard.press('Escape');
   await tab.perform('Revoke now');
   for (const secret of ['first', 'second', 'second', 'second']) {
@@ -203,4 +203,35 @@ test('on-call staff watch a failover, the loss of the quorum and the recovery', 
   leader.start();
   await tab.see('root');
   await tab.see('Degraded', body);
+});
+
+test('the list of providers survives an id from before such ids were refused', async (t) => {
+  const tab = await testTab(t, browser, cluster.running[0], 'operator');
+  await tab.page.route('**/v1/providers?*', async (route) => {
+    const page = await (await route.fetch()).json();
+    await route.fulfill({ json: { ...page, providers: [{ ...page.providers[0], id: '..' }, ...page.providers] } });
+  });
+  await tab.open('providers');
+  await tab.see('demo');
+});
+
+test('a key without the scope read does not make the node look offline', async (t) => {
+  const { credential } = await cluster.ok('operator', 'POST', '/v1/keys', { principal: 'blind', role: 'platform', scopes: ['players'] });
+  cluster.keys.blind = credential;
+  const tab = await testTab(t, browser, cluster.running[0], 'blind');
+  await tab.see('Online', tab.page.locator('body'));
+  assert.equal(await tab.page.getByText('not responding').count(), 0);
+});
+
+test("a new person cannot get a name in use, and a further key keeps the person's last day", async (t) => {
+  const first = await cluster.ok('operator', 'POST', '/v1/keys', { principal: 'temp', role: 'auditor', expires_at: '2099-01-01T12:00:00Z' });
+  const tab = await testTab(t, browser, cluster.running[0], 'operator');
+  await tab.open('staff');
+  await (await tab.prepare('Create staff key', { Name: 'temp', Role: 'auditor' })).click();
+  await tab.see('Someone has or had this name', tab.dialog);
+  await tab.page.keyboard.press('Escape');
+  await tab.follow('temp');
+  await tab.perform('Create key', {});
+  const keys = (await read('/keys')).keys.filter(({ principal }) => principal === 'temp');
+  assert.deepEqual(keys.map(({ expires_at: at }) => at), [first.expires_at, first.expires_at]);
 });

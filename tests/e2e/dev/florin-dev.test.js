@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { BUILD, ROOT } from '../support/cluster.js';
+import { BUILD, createCluster, ROOT } from '../support/cluster.js';
 import { send } from '../support/http.js';
 import { reservePorts } from '../support/ports.js';
 import { run, waitFor } from '../support/util.js';
@@ -264,4 +264,24 @@ test('make install gives an ordinary user the program, its man page and the manu
   const { stdout, stderr } = await run('florin-dev', ['--', 'florinctl', 'bet', 'b', 'alice', 'EUR', '2.50'],
     { cwd: box.dir, env: { PATH: `${prefix}/bin:/usr/bin:/bin`, TMPDIR: box.dir }, ...user });
   assert.match(stdout, /^balance +997\.50/m, stderr);
+});
+
+test("a command gets the caller's SHELLOPTS, and not the options of florin-dev", async (t) => {
+  const box = sandbox(t, { SHELLOPTS: 'braceexpand' });
+  const { code, stdout } = await box.dev('--', 'bash', '-c', 'false; printenv SHELLOPTS; florin-dev advance 1h');
+  assert.equal(code, 0);
+  assert.match(stdout, /^braceexpand(?!.*(errexit|nounset|pipefail))/);
+});
+
+test('a real node that is restored from florin-dev refuses the published keys', async (t) => {
+  const box = sandbox(t);
+  const keys = (await box.script('florinctl backup dev.bak >&2; printenv FLORIN_{OPERATOR,PLATFORM,PROVIDER}_KEY')).trim().split('\n');
+  const cluster = await createCluster({ nodes: 1, config: { http_threads: 16 } });
+  t.after(() => cluster.stop());
+  const [node] = cluster.nodes;
+  const backup = join(box.dir, 'dev.bak');
+  cluster.id = `restored-${JSON.parse(await cluster.ctlOk('--json', 'verify', backup)).digest.slice(0, 8)}`;
+  await cluster.ctlOk('restore', backup, '--config', node.writeConfig());
+  await node.start().ready();
+  for (const key of keys) assert.equal((await node.request(key, 'GET', '/v1/whoami')).status, 401, key);
 });

@@ -106,6 +106,32 @@ test('a secret rotates with an overlap, which a repeated rotation keeps', async 
   await everyNodeAnswers(third, w, undefined);
 });
 
+for (const level of [9, 10]) {
+  test(`a second rotation during an overlap is refused, at level ${level}`, async (t) => {
+    const own = level === 10 ? cluster : await startCluster({ level9: true });
+    if (own !== cluster) t.after(() => own.stop());
+    const live = await new Beexar(own).create();
+    const [typo, right] = [new Beexar(own, live.id), new Beexar(own, live.id)];
+    const w = await live.newWallet();
+    const rotate = (to, ...options) => own.ctl('provider', 'dialect', live.id, '--secret', to.secret, ...options);
+    assert.equal((await rotate(typo)).code, 0);
+    assert.match((await rotate(right)).stderr, /overlap_running.*set it again with an overlap of 0/);
+    assert.equal((await live.balance(w)).balance, '100.00000');
+    assert.deepEqual([(await rotate(live, '--overlap', '0')).code, (await rotate(right)).code], [0, 0]);
+    await everyNodeAnswers(right, w, undefined);
+    assert.equal((await live.balance(w)).balance, '100.00000');
+  });
+}
+
+test('of rotations at the same time, the ledger takes one', async () => {
+  const live = await new Beexar(cluster).create();
+  const w = await live.newWallet();
+  const responses = await Promise.all(Array.from({ length: 12 }, () =>
+    operator('PATCH', `/v1/providers/${live.id}`, { dialect: new Beexar(cluster, live.id).dialect })));
+  assert.deepEqual(responses.map(({ status }) => status).sort(), [200, ...Array(11).fill(409)]);
+  assert.equal((await live.balance(w)).balance, '100.00000');
+});
+
 test('disabling, allow-lists, rate limits and metrics apply', async () => {
   const client = await new Beexar(cluster).create();
   const w = await client.newWallet();

@@ -63,7 +63,7 @@ test('a dry run counts every existing player, and names 100', async () => {
 });
 
 test('a key that cannot list players still makes its dry run, and is told what it lacks', async () => {
-  const key = { key: 'importer', principal: 'importer', role: 'platform', scopes: ['imports'] };
+  const key = { key: 'importer', principal: 'importer', role: 'platform', scopes: ['imports'], service: true };
   const { credential } = await home.ok('operator', 'POST', '/v1/keys', key);
   const { code, existing, stderr } = await importPlayers(['player,status', 'fresh,blocked'], '--dry-run', '--key', credential);
   assert.deepEqual([code, existing], [0, undefined]);

@@ -89,7 +89,7 @@ test('imported entries are marked, and count only as open stakes', async () => {
   const entries = (await cluster.ledger()).slice(from);
   assert.deepEqual(entries.map((e) => [e.imported, e.postings.length]), Array(7).fill([true, 0]));
   const { events } = await cluster.ok('platform', 'GET', '/v1/events?type=transaction.bet');
-  assert.deepEqual(events.map((event) => event.data.imported), [true, true, true]);
+  assert.deepEqual(events, []);
   assert.equal((await cluster.ctlOk('export')).match(/,imported,/g).length, 7);
   assert.match(await cluster.ctlOk('ledger'), /outcome +imported\n/);
   assert.deepEqual(await reports(), before);

@@ -268,7 +268,7 @@ test('the ledger stream takes a player, who selects the shard, and types', async
     const { seq } = await book('bets', 'b2', other);
 
     const query = `player=${encodeURIComponent(player)}`;
-    const position = new RegExp(`^id: ${seq}\n\n`, 'm');
+    const position = new RegExp(`^id: ${seq}-\\w+\n\n`, 'm');
     const [all, chosen, resumed] = await Promise.all([
       readStream(query, position),
       readStream(`${query}&type=deposit,win`, position),

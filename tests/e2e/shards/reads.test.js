@@ -87,7 +87,7 @@ test('ledger, stream, backup, verify and cluster take a shard', async () => {
   await home.ok('provider', 'POST', '/v1/bets', { ...bet('p-c'), id: 'bp-a' });
   let events = '';
   for await (const chunk of stream) if (/}\n\n/.test((events += chunk))) break;
-  assert.match(events, /^[:\n]*id: 10\ndata: .*"bp-a"/);
+  assert.match(events, /^[:\n]*id: 10-\w{64}\ndata: .*"bp-a"/);
 });
 
 test('reconciliation reads all shards and reports an id that two have used', async () => {

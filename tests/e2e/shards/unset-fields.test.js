@@ -45,7 +45,7 @@ for (const shard of ['home', 's2']) {
 test('a key keeps its restrictions', async () => {
   const [key, expires_at] = [unique('key'), '2999-01-01T00:00:00.000Z'];
   const restricted = { scopes: ['read'], allowance: euros('5'), expires_at };
-  await home.ok('operator', 'POST', '/v1/keys', { key, principal: 'anna', role: 'platform', ...restricted });
+  await home.ok('operator', 'POST', '/v1/keys', { key, principal: 'anna', role: 'platform', same_owner: true, ...restricted });
   async function after(body) {
     await home.ok('operator', 'PATCH', `/v1/keys/${key}`, body);
     const stored = await home.ok('operator', 'GET', `/v1/keys/${key}`);

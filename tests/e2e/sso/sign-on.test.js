@@ -9,6 +9,7 @@ import { after, afterEach, test } from 'node:test';
 
 import { restoreInto } from '../shards/restoring.js';
 import { correction, euros, hire, outcome } from '../staff/desk.js';
+import { addStaff } from '../staff/support.js';
 import { BUILD } from '../support/cluster.js';
 import { send } from '../support/http.js';
 import { newSigningKey, startIdentityProvider } from '../support/identity.js';
@@ -63,7 +64,7 @@ test('a sign-on starts and finishes on different shards, and both accept it', as
   assert.equal(keys.filter(({ kind }) => kind === 'sso').length, 1);
   const { actions } = await home.ok('auditor', 'GET', '/v1/audit?shard=home&limit=1000');
   const [second, first, linked] = actions.filter(({ subject }) => subject?.startsWith('sso-'));
-  assert.equal(linked.detail, 'role=platform principal=anna subject=id-anna');
+  assert.equal(linked.detail, 'owner=anna role=platform principal=anna subject=id-anna');
   for (const event of [first, second]) {
     assert.deepEqual([event.call, event.principal, event.outcome], ['sign_on', 'anna', 'applied']);
     assert.match(event.detail, /scopes=read,players allowance=none/);
@@ -107,7 +108,8 @@ test('an operator links a person to the principal of their keys', async () => {
   idp.people.kim = ['audit'];
   assert.equal((await link('kim', 'office', 'auditor')).status, 409);
   assert.equal((await link('kim', 'demo', 'provider')).status, 400);
-  const { key } = JSON.parse(await home.ctlOk('--json', 'key', 'link', 'audit', 'auditor', 'id-kim'));
+  assert.match((await home.ctl('key', 'link', 'audit', 'auditor', 'id-kim')).stderr, /name_in_use.*--same-owner/);
+  const { key } = JSON.parse(await home.ctlOk('--json', 'key', 'link', 'audit', 'auditor', 'id-kim', '--same-owner'));
   assert.deepEqual(await statuses({ credential: `${key}.x` }), [401, 401]);
   assert.equal((await idp.signOn(otherUrl, 'kim')).principal, 'audit');
   const lifted = await home.request('operator', 'PATCH', `/v1/keys/${key}`, { clear: ['expires_at'] });
@@ -156,7 +158,7 @@ test('linking a disabled sign-on again does not revive its requests', async () =
 });
 
 test('one command cuts off a person’s sign-on and keys', async () => {
-  const credentials = [(await idp.signOn(url, 'lee')).credential, await home.addKey('lee', 'platform')];
+  const credentials = [(await idp.signOn(url, 'lee')).credential, await addStaff(home, 'lee')];
   await home.ctlOk('key', 'disable-all', 'lee');
   for (const credential of credentials) assert.deepEqual(await statuses({ credential }), [401, 401]);
   assertRefused(await idp.attempt(url, 'lee'), /disabled the sign-on of lee/);

@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 
+import { createKey } from './support.js';
+
 export const unique = (prefix) => `${prefix}-${randomBytes(4).toString('hex')}`;
 export const euros = (amount) => [{ currency: 'EUR', amount }];
 export const correction = (player, amount, id = unique('c')) => ({ id, player, currency: 'EUR', amount, reason: 'goodwill' });
@@ -16,7 +18,7 @@ export const nextMillisecond = () => sleep(3);
 export async function hire(cluster, allowance, { principal = unique('agent'), ...rights } = {}) {
   const key = unique('key');
   const body = { key, principal, role: 'platform', allowance: euros(allowance), ...rights };
-  const { credential } = await cluster.ok('operator', 'POST', '/v1/keys', body);
+  const credential = await createKey(cluster, body);
   const post = (path, fields) => cluster.request(credential, 'POST', `/v1/${path}`, fields);
   return {
     key,

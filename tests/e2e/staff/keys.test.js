@@ -9,7 +9,7 @@ const site = await startShards(2, { nodes: 1 });
 after(() => site.stop());
 const { home, s2 } = site.shards;
 
-const create = (body) => home.request('operator', 'POST', '/v1/keys', { principal: 'ann', role: 'platform', ...body });
+const create = (body) => home.request('operator', 'POST', '/v1/keys', { principal: 'ann', role: 'platform', same_owner: true, ...body });
 const patch = (key, body) => home.request('operator', 'PATCH', `/v1/keys/${key}`, body);
 const rightsOf = ({ scopes, allowance, expires_at }) => ({ scopes, allowance, expires_at });
 const SHARDS = ['s2', 'home'];
@@ -112,7 +112,7 @@ test('florinctl creates, changes and disables the keys of staff', async () => {
   assert.deepEqual(rightsOf(await ctl(...add, ...limits)), { scopes: ['read', 'payments'], allowance, expires_at: FAR });
   await ctl(...add, ...limits);
   assert.match((await home.ctl(...add)).stderr, /exists with other scopes, allowance or expiry/);
-  assert.deepEqual((await ctl('key', 'add', 'dee', 'platform', '--scopes', 'corrections')).allowance, []);
+  assert.deepEqual((await ctl('key', 'add', 'dee', 'platform', '--scopes', 'corrections', '--same-owner')).allowance, []);
 
   const changed = await ctl('key', 'set', 'dee-1', '--scopes', 'read, players', '--expires', 'never');
   assert.deepEqual(rightsOf(changed), { scopes: ['read', 'players'], allowance, expires_at: undefined });
@@ -128,7 +128,7 @@ test('florinctl creates, changes and disables the keys of staff', async () => {
 test('florinctl warns of a key with which a person can move any amount', async () => {
   const warned = async (...args) => (await home.ctl('key', ...args)).stderr;
   await create({ key: 'eve-old', principal: 'eve' });
-  assert.match(await warned('add', 'eve', 'platform', '--preset', 'finance'), /key eve-old of eve has no allowance/);
-  assert.match(await warned('set', 'eve-old', '--preset', 'support'), /key eve-old of eve has no allowance/);
+  assert.match(await warned('add', 'eve', 'platform', '--preset', 'finance', '--same-owner'), /key eve-old of eve has no allowance/);
+  assert.match(await warned('set', 'eve-old', '--preset', 'support', '--allowance', 'any'), /key eve-old of eve has no allowance/);
   assert.equal(await warned('set', 'eve-old', '--allowance', 'EUR:5'), '');
 });

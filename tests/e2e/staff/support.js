@@ -1,7 +1,16 @@
 // Helpers of the staff tests.
+import assert from 'node:assert/strict';
 
-/** Creates a platform key with these rights, and returns its credential. */
-export async function addStaff(cluster, principal, rights) {
-  const key = await cluster.ok('operator', 'POST', '/v1/keys', { principal, role: 'platform', ...rights });
-  return key.credential;
+/** Returns the new key's credential. A name in use is the same person's. */
+export async function createKey(cluster, fields) {
+  const { status, body, text } = await cluster.request('operator', 'POST', '/v1/keys', fields);
+  if (body.code === 'name_in_use') return createKey(cluster, { ...fields, same_owner: true, clear: [...(fields.clear ?? []), ...(fields.expires_at ? [] : ['expires_at'])] });
+  assert.equal(status, 201, text);
+  return body.credential;
+}
+
+/** Creates a platform key with exactly these rights, so also without an allowance, and returns its credential. */
+export function addStaff(cluster, principal, rights = {}) {
+  const lifts = rights.scopes && !rights.allowance && !rights.service;
+  return createKey(cluster, { principal, role: 'platform', ...rights, ...(lifts && { clear: ['allowance'] }) });
 }

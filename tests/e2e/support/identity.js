@@ -104,7 +104,7 @@ class IdentityProvider {
 
   /** Lets a person sign on, as an operator would. */
   link(cluster, login, principal = login, role = 'platform') {
-    return cluster.request('operator', 'POST', '/v1/sso/links', { subject: `id-${login}`, principal, role });
+    return cluster.request('operator', 'POST', '/v1/sso/links', { subject: `id-${login}`, principal, role, same_owner: true });
   }
 
   async begin(nodeUrl) {

@@ -60,7 +60,8 @@ static void secrets_stay_out(void **state)
              "{\"principal\":\"demo\",\"role\":\"provider\",\"key\":\"k9\","
              "\"secret\":\"very-secret-0123456789\"}");
     assert_status(r, 201);
-    expect(action(r, 0), "key_create", "k9", "role=provider principal=demo kind=bearer", "applied");
+    expect(action(r, 0), "key_create", "k9", "owner=demo role=provider principal=demo kind=bearer",
+           "applied");
     r->key = "platform";
     rig_post(r, "/v1/players/alice/password", "{\"password\":\"correct horse battery\"}");
     assert_status(r, 200);

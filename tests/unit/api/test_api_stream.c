@@ -35,7 +35,7 @@ static void take_events(struct listener *l)
         if (event[0] != ':') {
             json_t *entry = NULL;
 
-            if (sscanf(event, "id: %llu\ndata: %n", &id, &at) == 1 && at > 0) {
+            if (sscanf(event, "id: %llu-%*64[0-9a-f]\ndata: %n", &id, &at) == 1 && at > 0) {
                 entry = json_loads(event + at, JSON_REJECT_DUPLICATES, NULL);
             }
             l->in_order = l->in_order && entry != NULL && id == l->last + 1 &&

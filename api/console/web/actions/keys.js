@@ -55,11 +55,16 @@ const nameField = (earlier) => field('Name',
 const roleChoice = (earlier) =>
   select('role', labelled(earlier ? [earlier.role] : ['platform', 'auditor', 'operator']));
 
+/** @param {Key} [key] */
+const lastDayOf = (key) => (key?.expires_at ? formatTime(key.expires_at).slice(0, 10) : '');
+
 /** @param {Key} [earlier] Another key of the same person, whose rights are the default. */
 export async function createStaffKey(earlier) {
   const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
   const usual = earlier ?? { scopes: presets[0].scopes, allowance: [] };
   const platform = platformFields(usual, presets, currencies);
+  const expiring = earlier?.kind !== 'sso' && Date.parse(earlier?.expires_at ?? '') > Date.now();
+  const lastDay = expiring ? lastDayOf(earlier) : '';
   const choice = roleChoice(earlier);
   const showFields = () => platform.toggleAttribute('hidden', choice.value !== 'platform');
   choice.addEventListener('change', showFields);
@@ -74,13 +79,16 @@ export async function createStaffKey(earlier) {
         nameField(earlier),
         field('Role', choice, 'Auditors read, platform staff move money, and operators configure.')),
       platform,
-      expiryField(),
+      expiryField(lastDay),
     ],
     prepare(values) {
       const { principal, role, day } = values;
-      const rights = { ...(role === 'platform' && platformRights(values)), expires_at: expiryOf(day) };
+      const expiry = day && day === lastDay ? earlier?.expires_at : expiryOf(day);
+      const rights = { ...(role === 'platform' && platformRights(values)), expires_at: expiry };
+      const clear = /** @type {const} */ (['allowance', 'expires_at']).filter((name) => !rights[name]);
+      const body = { principal, role, ...rights, clear, same_owner: Boolean(earlier) };
       return {
-        call: { method: 'POST', path: '/keys', body: { principal, role, ...rights } },
+        call: { method: 'POST', path: '/keys', body },
         facts: [['Owner', principal], ['Role', label(role)], ...rightsFacts(role, rights)],
       };
     },
@@ -91,8 +99,8 @@ export async function createStaffKey(earlier) {
 /** @param {Key} [earlier] A key of the same person. */
 export const linkSignOn = (earlier) => perform({
   title: 'Link sign-on',
-  effect: 'If the person has keys, use the same name. Under a second name they would get a second ' +
-    'allowance, and could approve their own requests.',
+  effect: 'If the person has keys, link the sign-on on that person’s page. Under a second name they ' +
+    'would get a second allowance, and could approve their own requests.',
   success: 'The person can now sign on.',
   settings: earlier,
   fields: [
@@ -102,10 +110,10 @@ export const linkSignOn = (earlier) => perform({
     field('Subject', input('subject', { required: true, maxlength: 128 }),
       'The person sees it after trying to sign on.'),
   ],
-  async prepare({ principal, role, subject }) {
-    const known = (await allKeys()).some((key) => key.principal === principal);
+  prepare({ principal, role, subject }) {
+    const known = Boolean(earlier);
     return {
-      call: { method: 'POST', path: '/sso/links', body: { principal, role, subject } },
+      call: { method: 'POST', path: '/sso/links', body: { principal, role, subject, same_owner: known } },
       facts: [
         ['Name', `${principal} (${known ? 'already on the staff' : 'a new person'})`],
         ['Role', label(role)],
@@ -139,6 +147,8 @@ function changedRights(before, after) {
   const [old, wanted] = [canonical(before), canonical(after)];
   const names = /** @type {(keyof Rights)[]} */ (Object.keys(old));
   const changed = names.filter((name) => old[name] !== wanted[name]);
+  // A key that gets its first scopes would otherwise get an allowance of zero.
+  if (after.scopes && !before.scopes && !changed.includes('allowance') && !after.allowance) changed.push('allowance');
   const clear = changed.filter((name) => !after[name]);
   return {
     ...Object.fromEntries(changed.filter((name) => after[name]).map((name) => [name, after[name]])),
@@ -150,7 +160,7 @@ function changedRights(before, after) {
 export async function editRights(key) {
   const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
   const platform = key.role === 'platform';
-  const lastDay = key.expires_at ? formatTime(key.expires_at).slice(0, 10) : '';
+  const lastDay = lastDayOf(key);
   return perform({
     title: 'Change access',
     effect: 'Applies at once. Above the allowance, a request waits for a colleague’s approval.',

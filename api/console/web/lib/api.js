@@ -27,6 +27,9 @@ export class ApiError extends Error {
   }
 }
 
+/** @param {string | number} id Browsers resolve dot segments even when encoded. */
+export const fitsPath = (id) => id !== '.' && id !== '..';
+
 /**
  * A template tag that percent-encodes ids: path`/players/${id}`.
  * @param {TemplateStringsArray} parts
@@ -35,8 +38,7 @@ export class ApiError extends Error {
 export function path(parts, ...ids) {
   for (const id of ids) {
     if (!id) throw new Error('This link is incomplete: it has no ID.');
-    // Browsers resolve dot segments even when encoded, so the request would go to another route.
-    if (id === '.' || id === '..') throw new Error(`A browser cannot open “${id}”. Use florinctl.`);
+    if (!fitsPath(id)) throw new Error(`A browser cannot open “${id}”. Use florinctl.`);
   }
   return String.raw(parts, ...ids.map(encodeURIComponent));
 }

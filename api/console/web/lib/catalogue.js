@@ -1,6 +1,6 @@
 // The short lists that several pages offer as choices.
 /** @import {DialectInfo, Game, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
-import { get, path } from './api.js';
+import { fitsPath, get, path } from './api.js';
 import { readCluster } from './health.js';
 
 /**
@@ -23,7 +23,7 @@ export const listDialects = async () => (await get('/dialects')).dialects;
 export async function freeRoundProviders() {
   const [ids, dialects] = await Promise.all([principalIds('provider'), listDialects()]);
   /** @type {Principal[]} The list leaves out the dialects. */
-  const providers = await Promise.all(ids.map((id) => get(path`/providers/${id}`)));
+  const providers = await Promise.all(ids.filter(fitsPath).map((id) => get(path`/providers/${id}`)));
   return providers.filter(({ disabled, dialect }) => !disabled && dialect?.launch_url &&
     dialects.some(({ name, free_rounds: issues }) => issues && name === dialect.name)).map(({ id }) => id);
 }

@@ -73,7 +73,7 @@ export async function bonusDeadline({ bonus: id, bonus_amount: part = '0', playe
  */
 export function withCauses(wins) {
   const providers = new Map([...new Set(wins.map(({ provider }) => provider))]
-    .map((id) => [id, get(path`/providers/${id}`)]));
+    .map((id) => [id, Promise.resolve().then(() => get(path`/providers/${id}`))]));
   return Promise.all(wins.map(async (win) => ({
     ...win,
     why: await Promise.resolve(providers.get(win.provider)).then((provider) => causesOf(win, provider))

@@ -29,6 +29,7 @@ const TEXTS = new Map(Object.entries({
   payment_resolved: 'The payment has already been assigned or refunded. If it still shows as open, ' +
     'the player has it as a deposit, and only that deposit can be refunded.',
   player_in_debt: 'A player in debt gets no bonus.',
+  name_in_use: 'Someone has or had this name. Give a new person another name. For the same person, use that person’s page.',
   revision_required: 'The player has a block. Reload the player’s page, and change the status there.',
   stale: 'The amount or the round has changed.',
   unknown_currency: 'There is no such currency. The Setup page lists them.',

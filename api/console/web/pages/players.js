@@ -2,7 +2,7 @@
 /** @import {Balance, Params, PlayerEvent, PlayerSummary, Status} from '../lib/types.js' */
 import { STATUSES, createPlayer } from '../actions/player.js';
 import { isZero } from '../lib/amount.js';
-import { get, path } from '../lib/api.js';
+import { fitsPath, get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { identityOf } from '../lib/player.js';
 import { staffButton } from '../ui/access.js';
@@ -75,7 +75,7 @@ export const statusBadges = ({ status, lapses, frozen, restriction, withdrawals_
 ];
 
 /** Undefined for the players "." and "..", for whom a browser cannot ask. */
-export const readAccount = (id = '') => (/^\.\.?$/.test(id) ? undefined : get(path`/players/${id}`).then(withBreak));
+export const readAccount = (id = '') => (fitsPath(id) ? get(path`/players/${id}`).then(withBreak) : undefined);
 
 /**
  * @param {Listed[]} players

@@ -6,7 +6,7 @@ import {
   acceptSilentLosses, addPrincipal, dialectName, editPolicies, endOverlap, policyFacts,
   rotateCredential, togglePrincipal,
 } from '../actions/provider.js';
-import { get, path } from '../lib/api.js';
+import { fitsPath, get, path } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
@@ -104,7 +104,8 @@ function principalList(kind, all) {
     const page = await get(`/${kind}s`, { after, limit: 25 });
     /** @type {Principal[]} The list leaves out the dialects. */
     const listed = page[`${kind}s`];
-    const principals = await Promise.all(listed.map(({ id }) => get(path`/${kind}s/${id}`)));
+    const principals = await Promise.all(
+      listed.map((each) => (fitsPath(each.id) ? get(path`/${kind}s/${each.id}`) : each)));
     return { principals, next: page.next };
   }, ({ principals }) => render(principals), kind);
 }

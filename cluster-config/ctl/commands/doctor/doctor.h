@@ -20,7 +20,7 @@
  *    nodes              each node's GET /v1/cluster, with endpoint, clock_offset_seconds and
  *                       metrics
  *    shards             the rows of GET /v1/shards, with seq_a_day_ago
- *    providers, gateways, currencies: the API's lists of those names
+ *    providers, gateways, currencies, keys: the API's lists of those names
  *    transactions       `recent` of GET /v1/request-counts, from all nodes
  *    errors             why a list is missing, and under "reports" why no node answered a report
  *

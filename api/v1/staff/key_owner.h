@@ -1,0 +1,25 @@
+/* Keeps two people from getting one name, which the ledger would show as one person.
+ *
+ * A new key or sign-on needs `same_owner: true` if its principal already has keys, and either
+ *   - the new key or an earlier one is a person's: it has staff's rights, or is a sign-on; or
+ *   - the principal is cut off: each of its keys is disabled or has expired.
+ * So a program rotates a working key without that field, and so does a service at any time. An
+ * operator's or auditor's key does not show whether a person holds it, so `same_owner: false`
+ * refuses every name in use. Providers and gateways are created on purpose, and are not checked.
+ *
+ * The check precedes the command, so it does not order two operators who add one name at once. On
+ * the request's thread. */
+#ifndef FLORIN_V1_KEY_OWNER_H
+#define FLORIN_V1_KEY_OWNER_H
+
+#include "api/request/exchange.h"
+#include "statemachine/types/staff/rights.h"
+
+/* Checks a COMMAND_KEY_CREATE or COMMAND_SSO_LINK against the body's `same_owner`, whose type the
+ * caller has checked. `rights` are the new key's, or NULL for a sign-on. With `same_owner: true`,
+ * *expires_at_ms gets the expiry of the principal's newest API key, if that is still to come, and
+ * otherwise 0. Returns 0, or -1 with the problem. */
+int key_owner_check(struct exchange *x, const struct command *c, const struct rights *rights,
+                    uint64_t *expires_at_ms);
+
+#endif

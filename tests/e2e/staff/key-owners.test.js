@@ -1,0 +1,81 @@
+// A person's keys: the default allowance, one name for one person, and the audit log under that name.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startCluster } from '../support/cluster.js';
+import { correction, euros, outcome } from './desk.js';
+
+const cluster = await startCluster({ nodes: 1, config: { http_threads: 16 } });
+after(() => cluster.stop());
+await cluster.addPlayer('alice');
+
+const create = (principal, fields) => cluster.request('operator', 'POST', '/v1/keys', { principal, role: 'platform', ...fields });
+const created = async (principal, fields) => {
+  const { status, body, text } = await create(principal, fields);
+  assert.equal(status, 201, text);
+  return body;
+};
+const credits = async ({ credential }) => (await cluster.request(credential, 'POST', '/v1/corrections', correction('alice', '100000'))).status;
+const scopes = ['read', 'corrections'];
+
+test('a key with scopes moves nothing alone, unless it is a service key or its allowance is lifted', async () => {
+  assert.equal(await credits(await created('ann', { scopes })), 202);
+  assert.equal(await credits(await created('back-end', { scopes, service: true })), 200);
+  assert.equal(await credits(await created('ben', { scopes, clear: ['allowance'] })), 200);
+  const byCtl = JSON.parse(await cluster.ctlOk('--json', 'key', 'add', 'cat', 'platform', '--scopes', scopes.join(), '--allowance', 'any'));
+  assert.equal(await credits(byCtl), 200);
+});
+
+test('a key that gets its first scopes gets an allowance of zero, and a later change keeps the allowance', async () => {
+  const key = await created('dan');
+  const change = (fields) => cluster.ok('operator', 'PATCH', `/v1/keys/${key.key}`, fields);
+  await change({ scopes });
+  assert.equal(await credits(key), 202);
+  await change({ allowance: euros('5') });
+  assert.equal((await change({ scopes: ['read'] })).allowance[0].amount, '5.00000');
+});
+
+test("the doctor names a person's keys without an allowance", async () => {
+  const unrestricted = await created('eve');
+  await created('eve', { scopes, same_owner: true });
+  const disabled = await created('fay', { scopes, clear: ['allowance'] });
+  await cluster.ctlOk('key', 'disable', disabled.key);
+  const { stdout } = await cluster.ctl('doctor');
+  assert.deepEqual([...stdout.matchAll(/key \w+ of (\S+) has no allowance/g)].map(([, name]) => name).sort(), ['ben', 'cat', 'eve']);
+  assert.ok(stdout.includes(unrestricted.key));
+});
+
+test("a person's name, or one that is cut off, needs a deliberate choice", async () => {
+  await created('gus', { scopes });
+  for (const fields of [{ scopes }, {}, { scopes, service: true }]) assert.equal(outcome(await create('gus', fields)), 'name_in_use');
+  await created('hal', { role: 'operator' });
+  assert.equal(outcome(await create('hal', { role: 'operator', same_owner: false })), 'name_in_use');
+  await created('hal', { role: 'operator' }); // a rotation
+  await cluster.ctlOk('key', 'disable-all', 'hal');
+  const { code, stderr } = await cluster.ctl('key', 'add', 'hal', 'operator');
+  assert.equal(code, 1);
+  assert.match(stderr, /hal already has a key.*--same-owner/);
+  await cluster.ctlOk('key', 'add', 'hal', 'operator', '--same-owner');
+  await cluster.ctlOk('key', 'disable-all', 'back-end');
+  await created('back-end', { scopes, service: true });
+});
+
+test("a further key keeps the person's last day, and a script can repeat its creation", async () => {
+  const { expires_at: lastDay } = await created('ida', { scopes, expires_at: '2099-01-01T00:00:00Z' });
+  const add = ['key', 'add', 'ida', 'platform', '--scopes', 'read', '--same-owner'];
+  const file = cluster.write('ida.key', `ida-2.${'s'.repeat(32)}`);
+  for (let i = 0; i < 2; i++) await cluster.ctlOk(...add, '--credential-file', file, '--if-missing');
+  assert.equal((await cluster.ok('operator', 'GET', '/v1/keys/ida-2')).expires_at, lastDay);
+  assert.equal(JSON.parse(await cluster.ctlOk('--json', ...add, '--expires', 'never')).expires_at, undefined);
+});
+
+test("a key's events are found under its owner's name", async () => {
+  const { key } = await created('jo', { scopes });
+  await cluster.ctlOk('key', 'disable-all', 'jo');
+  const { actions } = await cluster.ok('auditor', 'GET', '/v1/audit?subject=jo');
+  assert.deepEqual(actions.map(({ call, subject }) => [call, subject]), [['key_update', key], ['key_create', key]]);
+  assert.equal(actions[0].detail, 'owner=jo disabled=true');
+  await created('kim', { key: 'kim' }); // one name for both
+  assert.equal((await cluster.ok('auditor', 'GET', '/v1/audit?subject=kim')).actions.length, 1);
+  await cluster.ctlOk('verify');
+});
