@@ -176,7 +176,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "warn", job: "florin", cluster: "a", instance: "n1"}
             exp_annotations:
-              summary: "n1 of a is unreachable."
+              summary: "n1 of a is unreachable, or Prometheus lacks a key for its /metrics."
               runbook: "docs/monitoring/README.md#florinnodedown"
   - interval: 1m
     input_series:

@@ -27,12 +27,20 @@ install_previous_release() {
 move_to_this_version() {
     on "$WORKSTATION" 'dpkg -i /home/admin/florin.deb' &>>"$work/apt.log"
     [ "$(versions)" = "$FROM" ] || fail "the members began with $(versions)"
+    on 10.5.0.3 'cd /etc/florin; cp -p archive.env kept.env; sed -i "s|--recipient [^\"]*|--upload-command true|" archive.env'
+    ! playbook upgrade || fail "upgrade went on although the archiver would not start"
+    must_say 'Add --recipient to ARCHIVE_OPTIONS'
+    [ "$(versions)" = "$FROM" ] || fail "the refused upgrade has left $(versions)"
+    on 10.5.0.3 'mv /etc/florin/kept.env /etc/florin/archive.env'
     play upgrade
+    prometheus_sees 3 # with the prometheus.yml of the previous release
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
     node_pids >"$work/pids"
     play install
     must_say '10.5.0.3: The only archive is on a voter'
     node_pids | diff "$work/pids" - || fail "install restarted a node"
+    operator 'grep -q localhost:9093 secrets/prometheus.yml' || fail "prometheus.yml names no Alertmanager"
+    doctor_is_content
     operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
 }
 
@@ -60,6 +68,7 @@ changed_variables() {
 *|florin_api_pem: secrets/pki/api-home-1.key|not that of florin_api_pem. Run the playbook renew
 *|florin_listen: 0.0.0.0|florin.conf: peer_listen.*haproxy.cfg: bind
 *|florin_monitoring: 10.0.0.0/8|haproxy.cfg: acl monitoring; reloads haproxy
+*|florin_alertmanagers: alerts.example:9093|workstation: writes [^ ]*prometheus.yml
 *|florin_trusted_clients: 10.9.0.0/16|haproxy.cfg: acl trusted; reloads haproxy
 *|florin_blackbox: localhost:9115|workstation: writes [^ ]*blackbox.yml
 *|florin_haproxy_sample: sample.cfg, florin_trusted_clients: 10.9.0.0/16|trusted networks are ignored.*writes /etc/haproxy/haproxy.cfg

@@ -14,7 +14,7 @@ step_recover() {
     stop_bets
     power_off "$lost"
     for host in "$emptied" ${slots[$((1 - voting)).0]:-}; do move_data_aside "$host"; done 2>>"$work/guide.log"
-    on "$survivor" 'runuser -u florin -- florinctl recover --config /etc/florin/florin.conf --yes --closed
+    on "$survivor" 'runuser -u florin -- florinctl recover --config /etc/florin/florin.conf --yes
         systemctl start florind
         curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8081/readyz' >>"$work/guide.log" 2>&1
 
@@ -37,7 +37,7 @@ return_to_the_old_data() {
     for host in $(all_hosts); do on "$host" 'systemctl disable --now florind florin-archive'; done
     for host in $(node_hosts); do on "$host" "$(manual_block 'operating/restoring-a-site#give-up' 'sh old-data')"; done
     for host in $(all_hosts); do on "$host" "$(manual_block 'operating/restoring-a-site#give-up' 'sh leftovers')"; done
-    on "$survivor" 'runuser -u florin -- florinctl recover --config /etc/florin/florin.conf --yes --closed
+    on "$survivor" 'runuser -u florin -- florinctl recover --config /etc/florin/florin.conf --yes
         systemctl enable --now florind
         curl -fsS --retry 60 --retry-delay 1 --retry-all-errors http://127.0.0.1:8081/readyz
         rm -r /var/lib/florin/before-recovery'

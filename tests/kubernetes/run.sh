@@ -23,6 +23,7 @@ debian=$build/kubernetes/debian
 libraries=$debian/usr/lib/$(gcc -print-multiarch)
 export PATH=$build:$build/kubernetes/conda/bin:$debian/usr/bin:$debian/usr/sbin:/usr/sbin:/sbin:$PATH
 export LD_LIBRARY_PATH=$libraries XTABLES_LIBDIR=$libraries/xtables
+export PREVIOUS=$build/kubernetes/previous # the programs and the chart of the previous release
 export HOME=${WORK:?} KUBECONFIG=$WORK/kubeconfig
 address=10.88.0.1
 
@@ -110,8 +111,9 @@ END
     wait_for containerd ctr version
     "$here/image.sh" localhost/pause:1 '["catatonit", "-P"]' catatonit | ctr -n k8s.io images import -
     # Only programs that the Containerfile's image has too.
-    "$here/image.sh" localhost/florin:1 '["florind"]' florind florinctl age \
-        bash sh cat flock ls mkdir mktemp mv rm sleep sync tar touch | ctr -n k8s.io images import -
+    local programs=(florind florinctl age bash sh cat flock ls mkdir mktemp mv rm setsid sleep sync tar touch)
+    "$here/image.sh" localhost/florin:1 '["florind"]' "${programs[@]}" | ctr -n k8s.io images import -
+    PATH=$PREVIOUS:$PATH "$here/image.sh" localhost/florin:previous '["florind"]' "${programs[@]}" | ctr -n k8s.io images import -
     ctr -n k8s.io images tag localhost/florin:{1,2}
 }
 

@@ -37,7 +37,8 @@ pod_field() { kubectl get pod "$1" -o "jsonpath={$2}"; }
 waits_empty() { kubectl logs "$1" | tail -n 1 | grep 'this volume is empty'; }
 unschedulable() { kubectl get pods -o 'jsonpath={..conditions[*].message}' | grep "match pod anti-affinity"; }
 all_ready() { wait_for "every node" kubectl wait --for condition=Ready "${nodes[@]/#/pod/}"; }
-metric() { curl -fsSk "https://$(pod_field "$1" .status.podIP):8443/metrics" | sed -n "s/^$2 //p"; }
+monitor_key() { kubectl get secret florin-monitor -o json | jq -r '.data["monitor.key"] | @base64d'; }
+metric() { curl -fsSk --oauth2-bearer "$(monitor_key)" "https://$(pod_field "$1" .status.podIP):8443/metrics" | sed -n "s/^$2 //p"; }
 service() { kubectl get service florin -o 'jsonpath={.spec.clusterIP}'; }
 
 is_new() { local uid && uid=$(pod_field "$1" .metadata.uid) && [ "$uid" != "$2" ]; }
@@ -348,6 +349,56 @@ END
     helm template a-parent-with-a-long-name parent | kubectl delete --wait=false -f -
 )
 
+# A ledger of its own, which the previous release founds, is upgraded under bets.
+scenario_previous() (
+    local pod player stream began nodes=(florin-home-{0,1,2}) old=${PREVIOUS:?}/cluster-config/deploy/kubernetes
+    scrape() { curl -sSk "https://$(pod_field "$1" .status.podIP):8443/metrics" -w '%{http_code}' "${@:2}" | tail -c 300; }
+    mkdir previous && cd previous
+    cp -r ../{chart,florin-kube.sh} .
+    cat >my.yaml <<END
+image: localhost/florin:previous
+antiAffinity: ""
+resources: {requests: {cpu: 10m, memory: 10Mi}}
+config: {http_threads: 64, segment_bytes: 4MiB, election_timeout: 2s}
+archiver: {enabled: true}
+END
+    helm install florin "$old/chart" -f my.yaml
+    "$old/florin-kube.sh" found
+    "$old/florin-kube.sh" trial
+    for player in home-player eu-player; do
+        ctl player add $player EUR
+        ctl deposit $player $player EUR 1000 bank
+    done
+    touch acknowledged
+    "${provider[@]}" bet "$(service)" &
+    stream=$!
+    more_bets
+    scrape florin-home-0 | grep '200$'
+
+    sed -i s/florin:previous/florin:1/ my.yaml
+    guide upgrade
+    all_ready
+    ctl cluster upgrade --yes --without-sessions studio
+    began=$(date +%s)
+    more_bets
+    for pod in "${nodes[@]}"; do
+        scrape "$pod" | grep -F 'florinctl key add prometheus'
+        scrape "$pod" --oauth2-bearer "$(monitor_key)" | grep '200$'
+    done
+    helm template florin ./chart -f my.yaml --set monitoring.enabled=true | grep -F '{name: florin-monitor, key: monitor.key}'
+    wait_for "the archive" archived_after home "$began"
+    touch stop
+    wait $stream
+    ctl export --format jsonl | jq -r 'select(.id // "" | startswith("stream-")) | "\(.id) \(.player)"' | sort |
+        diff - <(sort acknowledged) || die "the ledger differs from the acknowledged bets"
+
+    helm uninstall florin --wait
+    kubectl get pvc -o name | grep florin- | xargs kubectl delete --wait=false
+    kubectl delete configmap/florin-home-founded secret/florin-{keys,monitor,home-tls}
+    has_no_claim() { [[ $(kubectl get pvc -o name) != *florin-* ]]; }
+    wait_for "the volumes to go" has_no_claim
+)
+
 archived_after() { # SHARD TIME
     local pod
     for pod in "florin-$1"-{0,1,2}; do metric "$pod" florin_archive_timestamp_seconds; done |
@@ -409,7 +460,7 @@ scenario_certificates() {
     done
 }
 
-[ $# != 0 ] || set -- unreleased certificates restore upgrade replace resize drain quorum
+[ $# != 0 ] || set -- previous unreleased certificates restore upgrade replace resize drain quorum
 for name; do declare -F "scenario_$name" >/dev/null || die "there is no scenario $name"; done
 mkdir "${WORK:?}/operator"
 cd "$WORK/operator"
@@ -418,8 +469,8 @@ exec 3>&1 &>"$WORK/log/scenarios"
 trap '[ $? = 0 ] || { tail -n 30 "$WORK/log/scenarios" && kubectl get pods; } >&3' EXIT
 kubectl label namespace default pod-security.kubernetes.io/{enforce,warn}=restricted
 for name; do
-    if [ "$name" = unreleased ]; then
-        scenario_unreleased
+    if [[ $name = unreleased || $name = previous ]]; then
+        "scenario_$name"
         say "$name passed after $SECONDS s" >&3
         continue
     fi

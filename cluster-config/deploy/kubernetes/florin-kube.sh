@@ -90,6 +90,19 @@ use_shard() { endpoints=$(urls "$1" | paste -sd, -); }
 admin() { ctl "$@" --timeout 2min; }
 add_key() { credential=$1 admin key add "${@:2}" --if-missing >/dev/null; } # CREDENTIAL ARGUMENT...
 
+# The key with which Prometheus reads /metrics. It can do nothing else, and no restore needs a copy.
+create_monitor_secret() {
+    [ -z "$(field "secret/$release-monitor" monitor.key)" ] || return 0
+    printf 'monitor-%s.%s' "$(openssl rand -hex 4)" "$(openssl rand -hex 32)" >"$scratch/monitor.key"
+    kube create secret generic "$release-monitor" --from-file "$scratch/monitor.key"
+}
+add_monitor_key() {
+    create_monitor_secret
+    use_shard home
+    add_key "$(field "secret/$release-monitor" monitor.key '| @base64d')" prometheus platform --service --scopes none ||
+        die "Prometheus has no key for /metrics. If that key is disabled, delete the Secret $release-monitor. Then repeat the command"
+}
+
 # Prints the Helm release that consists of this chart. Manifests that were applied have none, and
 # upgrading a parent chart's release to this chart would delete the parent's other objects.
 helm_release() {
@@ -157,6 +170,7 @@ found_shard() {
     if [ "$1" = home ]; then
         add_key "$(field "secret/$release-keys" archive.key '| @base64d')" archiver operator
         add_key "$(field "secret/$release-keys" publish.key '| @base64d')" publisher platform --scopes read
+        add_monitor_key
     else
         await "shard $1 to join" ctl shard add "$1" $(urls "$1") --if-missing
     fi
@@ -199,6 +213,7 @@ command_upgrade() {
     local name
     name=$(helm_release)
     if [ "$name" ]; then
+        create_monitor_secret # the operator of Prometheus drops a PodMonitor whose Secret is missing
         upgrade_release "$name" "$@"
     elif [ $# = 0 ]; then
         load_release
@@ -232,6 +247,7 @@ command_restart() {
     delete pods -l "$instance" --field-selector status.phase=Pending >/dev/null
     # An old pod's anti-affinity may have blocked a new pod, which the scheduler then leaves for minutes.
     delete pods -l "$instance" --field-selector spec.nodeName= >/dev/null
+    [ -z "$(marker home complete)" ] || add_monitor_key # before a restarted node asks for it
     for shard in $shards; do
         founded=$(marker "$shard" nodes)
         [ "$founded" ] || continue
@@ -352,7 +368,8 @@ command_restore() {
         --shard) chosen=$2; plan+=("$1" "$2"); shift ;;
         --abandon) abandoned+=" $2 "; plan+=("$1" "$2"); shift ;;
         --to-time | --to-seq | --history) plan+=("$1" "$2"); shift ;;
-        --drill | --force | --closed) options+=("$1") ;;
+        --drill | --force) options+=("$1") ;;
+        --closed) ;;
         *) die "restore has no option $1" ;;
         esac
     done
@@ -387,6 +404,7 @@ command_restore() {
     done
     for pod in "${restored[@]}"; do node "$pod" resume; done
     [[ $shards = home || " ${options[*]:-} " = *" --drill "* ]] || await "the repair" admin shard repair
+    [ "$shards" != home ] && [[ " ${options[*]:-} " = *" --drill "* ]] || add_monitor_key # the point may be older than that key
     echo "Restored and closed. Continue with docs/operating/reopening.md."
 }
 

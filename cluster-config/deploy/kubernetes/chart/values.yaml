@@ -54,5 +54,6 @@ archiver: {enabled: false, args: [], secret: "", env: [], storage: {size: 100Gi}
 #   crm: {secret: crm, args: [--webhook, "https://crm.example", --secret-file, /etc/florin/extra/secret]}
 publishers: {}
 
-# For the Prometheus Operator. The text of a rule file in `rules` replaces the chart's alerts.yml.
+# For the Prometheus Operator, which scrapes with the key in the Secret RELEASE-monitor.
+# The text of a rule file in `rules` replaces the chart's alerts.yml.
 monitoring: {enabled: false, labels: {}, rules: ""}

@@ -94,6 +94,7 @@ def gather() -> dict[str, Any]:
         "archiver": {
             "configured": (ETC / "archive.env").exists(),
             "uploads": bool(re.search(rb"(?m)^[^#\n]*--upload-command", read(ETC / "archive.env"))),
+            "encrypts": bool(re.search(rb"(?m)^[^#\n]*--recipient", read(ETC / "archive.env"))),
             "recipient": digest(ETC / "archive.pub"),
             "public_keys": PUBLIC_KEY.findall(read(ETC / "archive.pub").decode(errors="replace")),
             "key": digest(ETC / "archive.key"),

@@ -12,6 +12,7 @@ spec:
       scheme: https
       interval: 5s
       tlsConfig: {serverName: {{ $florin }}, ca: {secret: {name: {{ $florin }}-home-tls, key: ca.crt}}}
+      authorization: {credentials: {name: {{ $florin }}-monitor, key: monitor.key}}
       relabelings: [{sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}]
 ---
 apiVersion: monitoring.coreos.com/v1

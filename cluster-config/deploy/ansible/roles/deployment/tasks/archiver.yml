@@ -6,7 +6,7 @@
     set -e
     umask 077
     register() {
-      {{ florinctl }} key add archiver operator --credential-file archive.key --if-missing \
+      {{ florinctl }} key add archiver operator --credential-file archive.key --if-missing "$@" \
         --endpoints {{ plan.shards.home.urls | join(',') }} >/dev/null
     }
     {% if not found.facts.archiver.configured %}
@@ -18,6 +18,8 @@
     [ -s archive.key ] || {{ new_archiver_key }} 1
     register && exit || [ $? = 1 ]
     {{ new_archiver_key }}
+    register && exit || [ $? = 1 ]
+    set -- --same-owner # every earlier key of the archiver is disabled
     {% endif %}
     register
   args:

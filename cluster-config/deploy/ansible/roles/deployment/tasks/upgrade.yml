@@ -1,4 +1,14 @@
 ---
+- name: Check that the archiver will start again
+  ansible.builtin.assert:
+    that: found.facts.archiver.encrypts or not found.facts.archiver.uploads
+    fail_msg: >-
+      The archiver uploads without --recipient, and would not start after the upgrade. Add --recipient to
+      ARCHIVE_OPTIONS in /etc/florin/archive.env; see docs/operating/archive.md#set-up.
+    quiet: true
+  when: is_archiver
+  any_errors_fatal: true
+
 - name: Install the package, which restarts nothing
   ansible.builtin.import_tasks: packages.yml
   vars:
