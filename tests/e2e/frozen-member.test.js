@@ -1,0 +1,47 @@
+// The kernel keeps a frozen node's connections open, but no node may count on that member.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { startCluster } from './support/cluster.js';
+import { waitFor } from './support/util.js';
+
+const cluster = await startCluster();
+const leader = await cluster.leader();
+const [frozen, working] = cluster.nodes.filter((node) => node !== leader);
+after(() => {
+  frozen.process.kill('SIGCONT');
+  return cluster.stop();
+});
+
+async function isConnected(observer) {
+  const { body } = await observer.request('operator', 'GET', '/v1/cluster');
+  return body.members.find(({ id }) => id === frozen.id).connected;
+}
+
+test('every node calls a frozen voter unreachable', async () => {
+  for (const node of [leader, working]) await waitFor('the member', () => isConnected(node));
+  frozen.process.kill('SIGSTOP');
+  for (const node of [leader, working]) {
+    await waitFor('the silence', async () => !(await isConnected(node)), 30_000);
+    assert.match((await node.request('operator', 'GET', '/metrics')).text, RegExp(`^florin_peer_connected\\{peer="${frozen.id}"\\} 0`, 'm'));
+  }
+});
+
+test('the working voter can be neither removed nor demoted', async () => {
+  for (const verb of ['remove', 'demote']) {
+    const { code, stderr } = await cluster.ctl('--endpoint', leader.url, 'cluster', verb, working.id);
+    assert.notEqual(code, 0);
+    assert.match(stderr, /majority|quorum/);
+  }
+});
+
+test('a node that starts later never calls it connected', async () => {
+  await working.stop();
+  await working.start().ready();
+  assert.equal(await isConnected(working), false);
+});
+
+test('it is connected again once it runs', async () => {
+  frozen.process.kill('SIGCONT');
+  for (const node of [leader, working]) await waitFor('the member', () => isConnected(node));
+});
