@@ -33,15 +33,12 @@ static bool exists(struct exchange *x, const struct query *q)
     return a.verdict == VERDICT_APPLIED;
 }
 
-static struct slice key_of(struct exchange *x)
+static struct slice key_of(const struct exchange *x)
 {
     if (x->who.key[0] != '\0') {
         return slice_of(x->who.key);
     }
-    const struct query q = {QUERY_KEY,
-                            .name = credential_key_id(x->headers.authorization, x->headers.key)};
-
-    return q.name.len > 0 && exists(x, &q) ? q.name : slice_of("-");
+    return slice_of(x->named.id[0] != '\0' ? x->named.id : "-");
 }
 
 /* Appends the field `player` for a login. A player's id may have spaces and quotes. */

@@ -463,6 +463,7 @@ tests:
   # They are the provider's first requests.
   - interval: 1m
     input_series:
+      - {series: 'florin_up{cluster="a",instance="n1"}', values: '1x40'}
       - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '_x20 20x20'}
     alert_rule_test:
       - eval_time: 22m
@@ -479,6 +480,30 @@ tests:
       - eval_time: 35m
         alertname: FlorinProviderUnpaid
         exp_alerts: []
+  # They are older than Prometheus's data.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_up{cluster="a",instance="n1"}', values: '1x20'}
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '20x20'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: FlorinProviderUnpaid
+        exp_alerts: []
+  # One win is retried in vain each minute.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '0+1x20'}
+    alert_rule_test:
+      - eval_time: 14m
+        alertname: FlorinProviderUnpaid
+        exp_alerts: []
+      - eval_time: 18m
+        alertname: FlorinProviderUnpaid
+        exp_alerts:
+          - exp_labels: {severity: "warn", cluster: "a", provider: "demo"}
+            exp_annotations:
+              summary: "a keeps refusing a win or rollback of demo."
+              runbook: "docs/monitoring/README.md#florinproviderunpaid"
   # A thousand bets without funds each minute.
   - interval: 1m
     input_series:
@@ -1186,19 +1211,6 @@ tests:
             exp_annotations:
               summary: "a returned an internal error (500)."
               runbook: "docs/monitoring/README.md#florininternalerrors"
-  # A dialect answers 500 at n1, whose release cannot tell a bug from a request for a retry.
-  - interval: 1m
-    input_series:
-      - {series: 'florin_http_requests_total{job="florin",cluster="a",instance="n1",route="/p/{provider}/{route...}",status="500"}', values: '0x5 1x3'}
-      - {series: 'florin_internal_errors_total{job="florin",cluster="a",instance="n2"}', values: '0x9'}
-    alert_rule_test:
-      - eval_time: 7m
-        alertname: FlorinInternalErrors
-        exp_alerts:
-          - exp_labels: {severity: "page", cluster: "a"}
-            exp_annotations:
-              summary: "a returned an internal error (500)."
-              runbook: "docs/monitoring/README.md#florininternalerrors"
   # The first 504s come all at once.
   - interval: 1m
     input_series:
@@ -1293,44 +1305,91 @@ tests:
             exp_annotations:
               summary: "The reports of n1 are over five minutes behind the ledger."
               runbook: "docs/monitoring/README.md#florinreportslagging"
-  # From minute 20, p1 is refused, and p2 is silent.
+  # From minute 20, the players of p1 are refused, and those of p3 for four minutes. p4 has never booked.
   - interval: 1m
     input_series:
-      - {series: 'florin_transactions_total{principal="p1",role="provider",result="booked"}', values: '0+50x20 1000x12'}
-      - {series: 'florin_transactions_total{principal="p1",role="provider",result="refused"}', values: '0x20 50+50x12'}
-      - {series: 'florin_transactions_total{principal="p2",role="provider",result="booked"}', values: '0+300x20 6000x12'}
-      - {series: 'florin_transactions_total{principal="g1",role="gateway",result="booked"}', values: '0+9x33'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+5x32'}
+      - {series: 'florin_bookings_total{principal="p3",role="provider",flow="bet"}', values: '0+5x32'}
+      - {series: 'florin_principal_failing{principal="p1",role="provider",sign="players"}', values: '_x20 1x12'}
+      - {series: 'florin_principal_failing{principal="p3",role="provider",sign="players"}', values: '_x20 1x3 stale'}
+      - {series: 'florin_principal_failing{principal="p4",role="provider",sign="players"}', values: '_x20 1x12'}
     alert_rule_test:
-      - eval_time: 20m
+      - eval_time: 24m
         alertname: FlorinPrincipalRefused
-        exp_alerts: []
-      - eval_time: 20m
-        alertname: FlorinPrincipalStopped
         exp_alerts: []
       - eval_time: 32m
         alertname: FlorinPrincipalRefused
         exp_alerts:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
-              summary: "Many transactions of the provider p1 are refused, for a cause that is not the player's."
+              summary: "Many players of the provider p1 are refused."
               runbook: "docs/monitoring/README.md#florinprincipalrefused"
+          - exp_labels: {severity: "warn", role: "provider", principal: "p4"}
+            exp_annotations:
+              summary: "Requests in the name of the provider p4 keep failing."
+              runbook: "docs/monitoring/README.md#florinprincipalrefused"
+  # Two deployments have a provider p1 and a provider p2. Only a's p1 stops, in minute 20.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{deployment="a",instance="n1"}', values: '0x32'}
+      - {series: 'florin_build_info{deployment="a",instance="n1"}', values: '1x32'}
+      - {series: 'florin_principals_failing{deployment="b",instance="n1"}', values: '0x32'}
+      - {series: 'florin_build_info{deployment="b",instance="n1"}', values: '1x32'}
+      - {series: 'florin_bookings_total{deployment="a",principal="p1",role="provider",flow="bet"}', values: '0+300x20 6000x12'}
+      - {series: 'florin_bookings_total{deployment="a",principal="p2",role="provider",flow="bet"}', values: '0+300x33'}
+      - {series: 'florin_bookings_total{deployment="b",principal="p1",role="provider",flow="bet"}', values: '0+300x33'}
+    alert_rule_test:
+      - eval_time: 24m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
       - eval_time: 32m
         alertname: FlorinPrincipalStopped
         exp_alerts:
-          - exp_labels: {severity: "page", role: "provider", principal: "p2"}
+          - exp_labels: {severity: "page", deployment: "a", role: "provider", principal: "p1"}
             exp_annotations:
-              summary: "The provider p2 books almost nothing, although the casino is busy."
+              summary: "The provider p1 has stopped booking."
               runbook: "docs/monitoring/README.md#florinprincipalstopped"
-  # The rules count opened games for 40 minutes before the nodes are upgraded. p1 is silent from minute 60.
+  # Two providers of 600 bets in five minutes stop together.
   - interval: 1m
     input_series:
-      - {series: 'florin_http_requests_total{route="/v1/sessions",method="POST",status="201"}', values: '0+9x73'}
-      - {series: 'florin_transactions_total{principal="p1",role="provider",result="booked"}', values: '_x40 0+300x20 6000x12'}
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x32'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x32'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+120x20 2400x12'}
+      - {series: 'florin_bookings_total{principal="p2",role="provider",flow="bet"}', values: '0+120x20 2400x12'}
     alert_rule_test:
-      - eval_time: 72m
+      - eval_time: 32m
         alertname: FlorinPrincipalStopped
         exp_alerts:
-          - exp_labels: {severity: "page", role: "provider", principal: "p1"}
+          - exp_labels: {severity: "page", role: "provider"}
             exp_annotations:
-              summary: "The provider p1 books almost nothing, although the casino is busy."
+              summary: "All providers have stopped booking."
               runbook: "docs/monitoring/README.md#florinprincipalstopped"
+  # An operator disables the only provider.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x36'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x36'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+300x20 6000x16'}
+      - {series: 'florin_principal_disabled{principal="p1",role="provider"}', values: '_x20 1x16'}
+    alert_rule_test:
+      - eval_time: 32m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+      - eval_time: 36m
+        alertname: FlorinPrincipalStopped
+        exp_alerts:
+          - exp_labels: {severity: "warn", role: "provider", principal: "p1", flow: "bet"}
+            exp_annotations:
+              summary: "The provider p1 has stopped booking: bet."
+              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+  # A node that counts no bookings has taken over the traffic.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x36'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x36'}
+      - {series: 'florin_build_info{instance="n2"}', values: '_x20 1x16'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+300x20 6000x16'}
+    alert_rule_test:
+      - eval_time: 36m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []

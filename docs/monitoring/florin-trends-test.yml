@@ -34,26 +34,27 @@ tests:
             exp_annotations:
               summary: "n2 will fill its disk in 20d 2h 0m 0s."
               runbook: "docs/monitoring/README.md#florindiskfillssoon"
-  # A provider of 150 bets in five minutes stops after three hours.
-  - interval: 1m
+  # A win is held from the first hour on.
+  - interval: 5m
     input_series:
-      - {series: 'florin_transactions_total{principal="p1",role="provider",result="booked"}', values: '0+30x180 5400x120'}
-      - {series: 'florin_transactions_total{principal="g1",role="gateway",result="booked"}', values: '0+9x300'}
+      - {series: 'florin_held_win_oldest_timestamp_seconds{cluster="a"}', values: '3600x320'}
+      - {series: 'florin_held_win_oldest_timestamp_seconds{cluster="b"}', values: '0x320'}
     alert_rule_test:
-      - eval_time: 3h30m
-        alertname: FlorinPrincipalStopped
+      - eval_time: 24h
+        alertname: FlorinWinsHeld
         exp_alerts: []
-      - eval_time: 4h30m
-        alertname: FlorinPrincipalStopped
+      - eval_time: 26h
+        alertname: FlorinWinsHeld
         exp_alerts:
-          - exp_labels: {severity: "warn", role: "provider", principal: "p1"}
+          - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
-              summary: "The provider p1 is disabled, or has booked nothing for unusually long."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              summary: "a has held a win for over a day."
+              runbook: "docs/monitoring/README.md#florinwinsheld"
   # A gateway with 29 payments a day rests on the second day, when little is known of it, and after the eighth.
   - interval: 1m
     input_series:
-      - {series: 'florin_transactions_total{principal="g1",role="gateway",result="booked"}', values: '0+0.02x1440 28.8x1800 28.8+0.02x8280 194.4x1700'}
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x13300'}
+      - {series: 'florin_bookings_total{principal="g1",role="gateway",flow="deposit"}', values: '0+0.02x1440 28.8x1800 28.8+0.02x8280 194.4x1700'}
     alert_rule_test:
       - eval_time: 52h
         alertname: FlorinPrincipalStopped
@@ -64,7 +65,7 @@ tests:
       - eval_time: 219h
         alertname: FlorinPrincipalStopped
         exp_alerts:
-          - exp_labels: {severity: "warn", role: "gateway", principal: "g1"}
+          - exp_labels: {severity: "warn", role: "gateway", principal: "g1", flow: "deposit"}
             exp_annotations:
-              summary: "The gateway g1 is disabled, or has booked nothing for unusually long."
+              summary: "The gateway g1 has stopped booking: deposit."
               runbook: "docs/monitoring/README.md#florinprincipalstopped"

@@ -87,7 +87,7 @@ static void write_fields(struct writer *w, const struct refusal *r, bool of_resp
     writer_open_list(w);
     for (struct cursor in = cursor_of(r->fields.base, r->fields.len);
          refusal_field_take(&in, &f);) {
-        if ((f.kind == KEPT_RESPONSE) == of_response) {
+        if (f.kind != KEPT_KEY && (f.kind == KEPT_RESPONSE) == of_response) {
             writer_open_map(w);
             writer_put_text(w, "name", f.name);
             writer_put_text(w, "value", f.value);
@@ -106,6 +106,7 @@ static void write_refusal(struct exchange *x, const struct found *found)
     writer_put_text(w, r->role == ROLE_GATEWAY ? "gateway" : "provider", r->principal);
     writer_put_text(w, "call", r->call);
     writer_put_bool(w, "authenticated", r->class != REFUSAL_UNAUTHENTICATED);
+    write_first(w, "key", r, KEPT_KEY);
     write_first(w, "id", r, KEPT_ID);
     write_first(w, "player", r, KEPT_PLAYER);
     write_first(w, "round", r, KEPT_ROUND);

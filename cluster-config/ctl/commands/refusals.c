@@ -12,8 +12,8 @@
 
 #include "cluster-config/ctl/client/path.h"
 
-const char *const ctl_refusal_columns[] = {"at",     "?provider", "?gateway", "call",
-                                           "id",     "player",    "?round",   "attempts",
+const char *const ctl_refusal_columns[] = {"at",     "?provider", "?gateway", "call", "id",
+                                           "player", "?round",    "attempts", "?key", "from",
                                            "status", "code",      "detail",   NULL};
 
 void ctl_warn_unanswered(const json_t *body)

@@ -32,14 +32,9 @@ struct attempt {
     char amount[AMOUNT_TEXT_MAX];
 };
 
-static struct cursor steps_of(const struct command *play)
-{
-    return cursor_of(play->payload.base + 1, play->payload.len - 1);
-}
-
 static void describe_play(const struct command *c, struct attempt *a)
 {
-    struct cursor steps = steps_of(c);
+    struct cursor steps = play_steps_of(c);
 
     if (steps.left == 0) {
         a->shown.type = COMMAND_ROUND_CLOSE;
@@ -123,7 +118,7 @@ static void name_items(struct state *s, const struct command *c, struct rejectio
             state_name_rejection(s, &name, number);
         }
     } else if (c->type == COMMAND_PLAY) {
-        for (struct cursor steps = steps_of(c); steps.left > 0;) {
+        for (struct cursor steps = play_steps_of(c); steps.left > 0;) {
             name.id = play_step_take(&steps).id;
             state_name_rejection(s, &name, number);
         }

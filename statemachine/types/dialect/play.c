@@ -167,11 +167,13 @@ struct wallet wallet_take(struct cursor *in)
     return in->failed ? (struct wallet){0} : wallet;
 }
 
+enum { STEP_REPEATED = 1, STEP_HELD = 2 };
+
 void step_result_append(struct bytes *out, const struct step_result *result)
 {
     bytes_append_u64(out, result->seq);
     bytes_append_u64(out, result->first_seq);
-    bytes_append_u8(out, result->repeated);
+    bytes_append_u8(out, (result->repeated ? STEP_REPEATED : 0) | (result->held ? STEP_HELD : 0));
     append_flagged(out, result->tombstone, result->bonus_minor);
 }
 
@@ -181,7 +183,10 @@ struct step_result step_result_take(struct cursor *in)
 
     result.seq = cursor_u64(in);
     result.first_seq = cursor_u64(in);
-    result.repeated = cursor_u8(in) != 0;
+    const uint8_t flags = cursor_u8(in);
+
+    result.repeated = (flags & STEP_REPEATED) != 0;
+    result.held = (flags & STEP_HELD) != 0;
     result.tombstone = take_flagged(in, &result.bonus_minor) != 0;
     return result;
 }

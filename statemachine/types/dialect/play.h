@@ -77,6 +77,7 @@ struct step_result {
     bool repeated;       /* an earlier request had this effect already */
     bool tombstone;      /* a rollback whose original was never applied */
     int64_t bonus_minor; /* the bonus part of the step's amount */
+    bool held;           /* level 10: a new win that is held */
 };
 
 enum grant_status { GRANT_OPEN = 0, GRANT_PAID = 1, GRANT_CANCELLED = 2 };
@@ -88,6 +89,12 @@ struct grant {
     struct slice player, currency, game;
     struct slice transaction; /* the win that paid it, or empty */
 };
+
+/* The steps of a COMMAND_PLAY, whose payload is not empty. They follow its flags. */
+static inline struct cursor play_steps_of(const struct command *play)
+{
+    return cursor_of(play->payload.base + 1, play->payload.len - 1);
+}
 
 /* True for digits with an optional fraction, at most PLAY_AMOUNT_TEXT_MAX characters. */
 bool play_amount_valid(struct slice text);

@@ -1,7 +1,8 @@
 // Real outages on two shards must raise the shipped alerts, and honest traffic must page nobody.
 //
 // Time is stretched: in each tick every party sends real requests and every target is scraped, and the
-// tick counts as 30 s. Each outage has a party of its own, so all of them run at once.
+// tick counts as 30 s. Each outage has a party of its own, and SEED draws which of them begin together.
+// A node's own four minutes are not stretched, so a unit test has those.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,14 +17,17 @@ import { send } from '../support/http.js';
 import { startIdentityProvider } from '../support/identity.js';
 import { startPostgres } from '../support/postgres.js';
 import { startShards } from '../support/shards.js';
-import { waitFor } from '../support/util.js';
-import { createParties } from './parties.js';
+import { seededRandom, waitFor } from '../support/util.js';
+import { addHonestTraffic } from './honest.js';
+import { addOutages } from './outages.js';
 import { evaluate, Recording, TICK_S, TICKS_PER_MINUTE } from './prometheus.js';
+import { createSenders } from './senders.js';
 
 /** The minute at which each phase begins. In the last one, only gateways and games are back. */
-const AT = { day: 0, night: 24, morning: 36, outages: 48, blackout: 66, firewall: 78, end: 90 };
-const NIGHT_SHARE = 0.03;
-const WEEK_MINUTES = 7 * 1440;
+const AT = { day: 0, night: 20, morning: 28, outages: 40, firewall: 68, end: 80 };
+/** The minutes after AT.outages at which a party's outage may begin. */
+const DELAYS = [0, 4, 10];
+const NIGHT_SHARE = 0.25;
 
 const [idp, postgres] = await Promise.all([
   startIdentityProvider({ groups: { audit: { role: 'auditor' } }, people: { anna: ['audit'] } }),
@@ -33,11 +37,18 @@ const site = await startShards(2, { config: { sso_file: idp.file, http_threads: 
 const { home, s2 } = site.shards;
 const secret = newSecret();
 const receivers = await Promise.all([20, 21].map((offset) => startReceiver(home.basePort + offset, secret)));
-const casino = await createParties(site);
+const random = seededRandom(process.env.SEED ?? 1);
+const parties = [];
+const add = (id, rate, send, more) =>
+  parties.push({ id, rate, send, ...more, begins: parties.find((party) => party.id === id)?.begins ?? AT.outages + random.pick(DELAYS) });
+const senders = await createSenders(site);
+await addHonestTraffic(senders, add, site);
+const stopStandIns = await addOutages(senders, add, site);
+const { client: tested } = await senders.game('tested', 'beexar');
 const children = [];
 after(async () => {
   for (const child of children) child.kill('SIGKILL');
-  casino.stop();
+  stopStandIns();
   await Promise.all([idp.stop(), postgres.stop(), site.stop(), ...receivers.map((receiver) => receiver.stop())]);
 });
 
@@ -109,7 +120,8 @@ async function scrape() {
 
 function shareOf(party, phase) {
   if (phase === 'firewall') return party.isCasino ? 1 : 0;
-  if (phase === 'blackout' || !(party.phases?.includes(phase) ?? true)) return 0;
+  const when = recording.ticks < party.begins * TICKS_PER_MINUTE ? 'before' : 'during';
+  if ((party.when ?? when) !== when || !(party.phases?.includes(phase) ?? true)) return 0;
   return phase === 'night' && !party.allNight ? NIGHT_SHARE : 1;
 }
 
@@ -117,7 +129,8 @@ function shareOf(party, phase) {
 async function play(phase, until, meanwhile) {
   for (let tick = 0; recording.ticks < until * TICKS_PER_MINUTE; tick++) {
     await meanwhile?.(tick);
-    await Promise.all(casino.parties.map((party) => {
+    await Promise.all(parties.map((party) => recording.ticks === party.begins * TICKS_PER_MINUTE && party.fail?.()));
+    await Promise.all(parties.map((party) => {
       const due = (party.owed ?? 0) + (shareOf(party, phase) * party.rate) / (5 * TICKS_PER_MINUTE);
       party.owed = due % 1;
       return due >= 1 && party.send(Math.floor(due));
@@ -142,7 +155,6 @@ async function breakReports(node) {
 }
 
 async function beginOutages() {
-  await Promise.all(casino.parties.map((party) => party.fail?.()));
   idp.intercept = (_, response) => response.writeHead(503).end();
   await Promise.all([proxy.end(), receivers[1].stop(), postgres.changePassword('locked', 'other')]);
   for (const host of [hosts['host-3'], hosts['host-4']]) {
@@ -158,13 +170,12 @@ async function beginOutages() {
 }
 
 await Promise.all([waitFor('HAProxy', scrapeProxy), idp.link(home, 'anna', 'anna', 'auditor'), ...Object.values(hosts).map(({ passes }) => passes(1))]);
-await play('day', AT.night, (tick) => tick === 10 && home.ctlOk('provider', 'test', 'tested', '--secret', casino.tested.secret));
+await play('day', AT.night, (tick) => tick === 10 && home.ctlOk('provider', 'test', 'tested', '--secret', tested.secret));
 await play('night', AT.morning);
 await play('morning', AT.outages - 1, restartInTurn);
 await play('morning', AT.outages, () => idp.signOn(home.nodes[0].url, 'anna'));
 await beginOutages();
-await play('outages', AT.blackout, () => send(home.nodes[0].url, 'POST', '/v1/sso/start', { body: { redirect_uri: 'http://127.0.0.1/console/' } }));
-await play('blackout', AT.firewall);
+await play('outages', AT.firewall, () => send(home.nodes[0].url, 'POST', '/v1/sso/start', { body: { redirect_uri: 'http://127.0.0.1/console/' } }));
 await play('firewall', AT.end);
 
 const alerts = await evaluate(recording.input(), AT.end);
@@ -178,8 +189,9 @@ function assertRaised(t, list, [alertname, severity, minutes], from = AT.outages
   t.diagnostic(`${severity} after ${first.minute - from} minutes`);
 }
 
-for (const { id, raises } of casino.parties.filter((party) => party.raises)) {
-  test(`the outage of ${id} raises ${raises[0]}`, (t) => assertRaised(t, about(id), raises));
+const failing = parties.filter((party) => party.raises);
+for (const { id, raises, begins } of failing) {
+  test(`the outage of ${id} raises ${raises[0]}`, (t) => assertRaised(t, about(id), raises, begins));
 }
 
 for (const [outage, labels, raises] of [
@@ -193,7 +205,11 @@ for (const [outage, labels, raises] of [
   test(`${outage}, which raises ${raises[0]}`, (t) => assertRaised(t, having(labels), raises));
 }
 
-test('a firewall that stops all providers pages for the busy one', (t) => assertRaised(t, about('steady'), ['FlorinPrincipalStopped', 'page', 11], AT.firewall));
+test('a firewall that stops all providers pages for the busy one, and for all together', (t) => {
+  for (const list of [about('steady'), having({ role: 'provider', principal: undefined })]) {
+    assertRaised(t, list, ['FlorinPrincipalStopped', 'page', 11], AT.firewall);
+  }
+});
 
 test('a node or a shard that is not scraped raises FlorinUnwatched', async (t) => {
   for (const [missing, labels] of [['instance="home-2"', { cluster: 'home' }], ['cluster="s2"', { remote_shard: 's2' }]]) {
@@ -213,10 +229,11 @@ test('a dialect that answers 500 to ask for a retry is no internal error', () =>
   assert.deepEqual(having({ alertname: 'FlorinInternalErrors' }), []);
 });
 
-for (const id of new Set(['tested', ...casino.parties.filter((party) => !party.raises).map((party) => party.id)])) {
-  const warns = casino.parties.find((party) => party.id === id && party.warns)?.warns;
-  test(`${id} ${warns ? 'only warns' : 'raises nothing'}`, () => {
-    assert.deepEqual(before(AT.firewall, about(id)).map(({ alertname, severity }) => `${alertname} ${severity}`), warns ? [`${warns} warn`] : []);
+for (const id of new Set(['tested', ...parties.map((party) => party.id)].filter((name) => !failing.some((party) => party.id === name)))) {
+  const warns = parties.find((party) => party.id === id && party.warns)?.warns ?? [];
+  test(`${id} ${warns.length > 0 ? 'only warns' : 'raises nothing'}`, () => {
+    const raised = new Set(before(AT.firewall, about(id)).map(({ alertname, severity }) => `${alertname} ${severity}`));
+    assert.deepEqual(raised, new Set(warns.map((name) => `${name} warn`)));
   });
 }
 
@@ -224,25 +241,15 @@ test('a healthy export and publisher, and a publisher that has moved, raise noth
   assert.deepEqual([{ export: 'warehouse' }, { publisher: 'healthy' }, { publisher: 'moving' }].flatMap((labels) => having(labels)), []);
 });
 
-test('an upgrade from a release without the counter, and going back to it, raise nothing', async () => {
-  // One node after another: the upgrade begins in minute 2, and the way back in minute 38.
+test('an upgrade from 1.2.0, and going back to it, raise nothing', async () => {
+  // One node after another: the upgrade begins in minute 2, and the way back in minute 32.
   const isUpgraded = (series, minute) => {
     const [, shard, node] = /instance="(home|s2)-(\d)"/.exec(series);
     const delay = (Number(node) + (shard === 's2' ? 3 : 0)) / 2;
-    return minute >= 2 + delay && minute < 38 + delay;
+    return minute >= 2 + delay && minute < 32 + delay;
   };
-  const isNew = (series) => /^florin_(transactions_total|principal_disabled|principals_counted)\{/.test(series);
+  const isNew = (series) => /^florin_(bookings_total|principals?_failing|held_win_\w+)\{/.test(series);
   const mixed = recording.filter((series, minute) => !isNew(series) || isUpgraded(series, minute));
-  const raised = await evaluate(mixed.input(), AT.outages + 8);
+  const raised = await evaluate(mixed.input(), AT.outages + 16);
   assert.deepEqual(raised.filter(({ alertname }) => /Principal/.test(alertname)), []);
-});
-
-test('a blackout pages if the providers were busy a week earlier', async (t) => {
-  // The day, a gap, and the last eight minutes of the outages with the blackout, one sample a minute.
-  const from = AT.blackout - 8;
-  const sample = (values, first, end) => Array.from({ length: end - first }, (_, i) => values[(first + i) * TICKS_PER_MINUTE] ?? '_').join(' ');
-  const input = [...recording.series].filter(([series]) => /^florin_transactions_total.*role="provider",result="booked"/.test(series))
-    .map(([series, values]) => ({ series, values: `${sample(values, 0, AT.night)} _x${WEEK_MINUTES - AT.night} ${sample(values, from, AT.firewall)}` }));
-  const raised = await evaluate(input, WEEK_MINUTES + AT.firewall - from, { sampleS: 60, stepS: 120, group: 'florin-business' });
-  assertRaised(t, having({ role: 'provider', principal: undefined }, raised), ['FlorinPrincipalStopped', 'page', 12], WEEK_MINUTES + AT.blackout - from);
 });

@@ -79,29 +79,77 @@ test('only a service key names its platform, whether its secret is right or wron
   assert.doesNotMatch(await metricsOf(first), /anna|office/);
 });
 
-test('the doctor warns of a wrong secret from twenty requests on all nodes, until one is booked', async () => {
-  const client = await new Beexar(home, 'studio').create({ deadline_ms: 5000 }, { require_session: false });
+const request = (node, id) => send(node.url, 'POST', `/p/${id}/betwin`, { body: {}, headers: { 'x-request-sign': '0'.repeat(64) } });
+
+test("the doctor names a live provider's wrong secret after twenty requests, until one is booked", async () => {
+  const client = await new Beexar(Object.create(s2, { running: { value: [s2.nodes[1]] }, ok: { value: home.ok.bind(home) } }), 'studio')
+    .create({ deadline_ms: 5000 }, { require_session: false });
+  await client.betwin({ player: 'alice', currency: 'EUR' }, [['bet', 'b0', '0.01']]);
   for (let i = 0; i < 20; i++) {
     if (i === 19) assert.deepEqual(await findings(), []);
-    await waitFor('the refusal', async () =>
-      (await send(site.nodes[i % 4].url, 'POST', '/p/studio/betwin', { body: {}, headers: { 'x-request-sign': '0'.repeat(64) } })).status < 500);
+    await waitFor('the refusal', async () => (await request(s2.nodes[1], 'studio')).status < 500);
   }
   const [{ severity, text, remedy }] = await findings();
   assert.equal(severity, 'warning');
   assert.match(`${text} ${remedy}`, /provider studio is failing with bad_signature.* 20 doubtful Its secret differs.*provider requests studio/);
+  assert.match(await metricsOf(s2.nodes[1]), /^florin_principal_failing\{principal="studio",role="provider",sign="streak"\} 1/m);
   const own = await counts('');
-  assert.deepEqual([own.recent.find(({ id }) => id === 'studio').doubtful, own.unanswered], [5, undefined]);
+  assert.deepEqual([own.recent.find(({ id }) => id === 'studio'), own.unanswered], [undefined, undefined]);
 
   await client.betwin({ player: 'alice', currency: 'EUR' }, [['bet', 'b1', '0.01']]);
   assert.deepEqual(await findings(), []);
 });
 
-test('a throttled wrong key is still named as the cause', async () => {
-  const key = await newKey('stale', 'provider');
-  const responses = [];
-  for (let i = 0; i < 150; i++) responses.push(await first.request(wrong(key), 'POST', '/v1/bets', bet()));
-  assert.ok(responses.some(({ status }) => status === 429));
-  assert.equal((await recentOf('stale')).failure, 'bad_credentials');
+for (const [cause, spoil] of [
+  ['wrong', wrong],
+  ['disabled', async (key) => (await home.ok('operator', 'PATCH', `/v1/keys/${key.split('.')[0]}`, { disabled: true }), key)],
+]) {
+  test(`a ${cause} key is named as the cause although it is throttled, and its requests are listed`, async () => {
+    const key = await spoil(await newKey(cause, 'provider'));
+    await waitFor('the refusal', async () => (await first.request(key, 'GET', '/v1/whoami')).status === 401);
+    const responses = [];
+    for (let i = 0; i < 150; i++) responses.push(await first.request(key, 'POST', '/v1/bets', bet()));
+    assert.ok(responses.some(({ status }) => status === 429));
+    const { failure, doubtful } = await recentOf(cause);
+    assert.deepEqual([failure, doubtful], ['bad_credentials', 151]);
+    const { requests } = await home.ok('auditor', 'GET', `/v1/providers/${cause}/requests`);
+    const listed = requests.find(({ call, code }) => call === '/v1/bets' && code === 'bad_credentials');
+    assert.deepEqual([listed.key, listed.from, listed.authenticated, listed.fields], [key.split('.')[0], '127.0.0.1', false, []]);
+    assert.match(await home.ctlOk('provider', 'requests', cause), RegExp(`${listed.key} +127.0.0.1 +401 +bad_credentials`));
+  });
+}
+
+test('a win that is refused with its adjustment is in the list of refused requests', async () => {
+  const key = await newKey('fees', 'provider');
+  await home.ok('operator', 'PATCH', '/v1/providers/fees', { require_session: true });
+  await waitFor('the policy', async () => (await s2.request(key, 'GET', '/v1/players/alice/balances')).status === 422);
+  const items = [{ type: 'win', id: 'w-fee', amount: '3' }, { type: 'adjust', id: 'fee', amount: '-5' }];
+  const { body } = await s2.request(key, 'POST', '/v1/transactions', { id: 'call', player: 'alice', currency: 'EUR', items });
+  assert.equal(body.code, 'session_required');
+  const { requests } = await home.ok('auditor', 'GET', '/v1/providers/fees/requests?q=w-fee');
+  assert.deepEqual(requests.map(({ id, code }) => [id, code]), [['call', 'session_required']]);
+});
+
+test('the gauge of held wins finds the oldest behind several pages, until staff decide it', async () => {
+  const key = await newKey('jackpots', 'provider');
+  await home.ok('operator', 'PATCH', '/v1/providers/jackpots', { max_win: [{ currency: 'EUR', amount: '1' }] });
+  await waitFor('the policy', async () => (await s2.ok(key, 'POST', '/v1/wins', bet({ amount: '2', dry_run: true }))).held);
+  const oldestIs = (at) => waitFor('the gauge', async () =>
+    (await metricsOf(s2.nodes[0])).includes(`\nflorin_held_win_oldest_timestamp_seconds ${Math.floor(Date.parse(at) / 1000)}\n`));
+  const oldest = await s2.ok(key, 'POST', '/v1/wins', bet({ amount: '2' }));
+  await waitFor('the next second', () => Date.now() > Date.parse(oldest.at) + 1000);
+  await s2.ok(key, 'POST', '/v1/batches', { transactions: Array.from({ length: 250 }, (_, i) => bet({ id: `j${i}`, type: 'win', amount: '2' })) });
+  await oldestIs(oldest.at);
+  await home.ok('platform', 'POST', `/v1/transactions/${oldest.id}/void`, { provider: 'jackpots', reason: 'malfunction' });
+  await oldestIs((await s2.ok(key, 'GET', '/v1/transactions/j0')).at);
+  assert.doesNotMatch(await metricsOf(s2.nodes[0]), /florin_bookings_total\{principal="jackpots"/);
+});
+
+test('the counts say that a node has started in their 15 minutes', async () => {
+  await home.nodes[1].stop();
+  const before = Date.now();
+  await home.nodes[1].start().ready();
+  await waitFor('the new start', async () => Date.parse((await counts()).restarted_at) >= before);
 });
 
 test('a disabled provider has a gauge on every node, without a request', async () => {

@@ -19,16 +19,27 @@ test('a wrong secret at another node is on the first screen, with its cause', as
   await tab.open('overview');
   assert.doesNotMatch(await tab.card('Needs attention').innerText(), /failing|Providers and gateways/);
 
+  await tab.open('providers');
+  await tab.see(/Active0000/, tab.main.getByRole('row', { name: 'studio' }));
+  await tab.see(/A node started at .*, so its earlier transactions are missing/);
   client.secret += 'x';
   for (let i = 0; i < 25; i++) await client.post('betwin', {});
-  await tab.open('attention');
-  await tab.see('Provider studio is failing: Wrong secret');
-  await tab.open('providers');
   await tab.see(/Failing00025/, tab.main.getByRole('row', { name: 'studio' }));
   await tab.see(/Active1000.*\d:\d\d/, tab.main.getByRole('row', { name: 'demo' }));
+  await tab.open('attention');
+  await tab.see('Provider studio is failing: Wrong secret');
   await tab.open('overview');
   await tab.see(/Provider studio is failingWrong secret\. Nothing booked/, tab.card('Needs attention'));
   await tab.main.getByRole('link', { name: 'Provider studio is failing' }).click();
   await tab.see('Bad signature', tab.card('Refused requests'));
   await tab.see('25', tab.stat('Doubtful'));
+});
+
+test("a provider's page lists the requests with a wrong API key", async (t) => {
+  const [key] = home.keys.provider.split('.');
+  for (let i = 0; i < 20; i++) await home.request(`${key}.wrong`, 'POST', '/v1/bets', {});
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await tab.open('overview');
+  await tab.main.getByRole('link', { name: 'Provider demo is failing' }).click();
+  await tab.see(RegExp(`127.0.0.1, key ${key}Bad credentials20`), tab.card('Refused requests'));
 });

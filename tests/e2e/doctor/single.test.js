@@ -10,7 +10,7 @@ import { createServer } from 'node:tls';
 import { createCluster, startCluster } from '../support/cluster.js';
 import { addHmacKey } from '../support/secrets.js';
 import { run } from '../support/util.js';
-import { doctor, finds, restart } from './support.js';
+import { doctor, finds, restart, startProxy } from './support.js';
 
 const usual = /^warning (quorum|archive|provider) /;
 
@@ -22,6 +22,19 @@ test('a single voter, a low feature level, and no node with reports', async (t) 
   await finds(cluster, [], { usual });
   await restart(cluster.nodes[0], { reports: 'no' });
   await finds(cluster, [/^problem reports -: no node answers reports: .*reports_disabled/], { usual });
+});
+
+test('a win that has been held for a day', async (t) => {
+  const cluster = await startCluster({ nodes: 1 });
+  t.after(() => cluster.stop());
+  let hours;
+  const proxy = await startProxy(t, cluster.nodes[0], () => {}, (text) =>
+    text.replace(/^(florin_held_win_oldest_timestamp_seconds) 0$/m, `$1 ${Math.floor(Date.now() / 1000) - hours * 3600}`));
+  const held = async () => (await doctor(cluster, '--endpoint', proxy)).findings.filter(({ check }) => check === 'held-wins');
+  hours = 23;
+  assert.deepEqual(await held(), []);
+  hours = 25;
+  assert.deepEqual((await held()).map(({ severity, text }) => [severity, text]), [['warning', 'a win has been held for over a day']]);
 });
 
 test('the certificate that a proxy serves, and the peer certificate', async (t) => {

@@ -132,6 +132,7 @@ static enum verdict submit(struct model *m, struct m_step *s)
     s->result = (struct step_result){.seq = o->record.seq,
                                      .first_seq = o->record.seq,
                                      .repeated = o->replayed,
+                                     .held = m->level_10 && !o->replayed && o->record.held,
                                      .tombstone = o->verdict == VERDICT_TOMBSTONE,
                                      .bonus_minor = o->record.bonus.amount_minor};
     return o->verdict;

@@ -1,13 +1,13 @@
 // The results of recent transactions on all nodes, and the providers, gateways and platforms that are failing.
 /** @import {Recent, RequestCounts} from '../lib/types.js' */
-import { ApiError, get } from '../lib/api.js';
+import { get } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { formatCount, label } from '../lib/text.js';
 import { load } from '../ui/load.js';
 import { muted, notice } from '../ui/widgets.js';
 
-const EVERY_MS = 10_000;
+export const EVERY_MS = 10_000;
 
 /** @type {Record<string, string>} For the codes that do not explain themselves. */
 const CAUSES = {
@@ -15,19 +15,14 @@ const CAUSES = {
   bad_credentials: 'Wrong, disabled or expired key',
   stale_signature: 'Its clock is wrong',
   forbidden: 'Disabled, or not allowed from its address',
+  rolled_back: 'It rolls back its bets',
   rate_limited: 'Above its rate limit',
   ignored: 'Only events that move no money',
   unallocated: 'Payments for no known player',
 };
 
-/**
- * A node of a release before 1.2.0 refuses the parameter, and its answer has no `recent`.
- * @returns {Promise<RequestCounts>}
- */
-export const readCounts = () => get('/request-counts', { all_nodes: true }).catch((error) => {
-  if (!(error instanceof ApiError && error.status === 400)) throw error;
-  return get('/request-counts');
-});
+/** @returns {Promise<RequestCounts>} */
+export const readCounts = () => get('/request-counts', { all_nodes: true });
 
 /** @param {Recent} recent Of a principal that is failing. */
 export const failureText = ({ failure = '', booked }) =>

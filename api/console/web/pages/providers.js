@@ -18,7 +18,7 @@ import { table } from '../ui/table.js';
 import {
   badge, button, card, copyable, empty, facts, notice, pageHeader, stats, time,
 } from '../ui/widgets.js';
-import { failureText, readCounts } from './failing.js';
+import { EVERY_MS, failureText, readCounts } from './failing.js';
 import { keyList } from './keys.js';
 import { refusedList, unansweredNotice } from './refused.js';
 
@@ -45,12 +45,14 @@ const recentOf = (all, id) => all.recent?.find((recent) => recent.id === id);
  * @param {string} id
  * @param {typeof RESULTS[number][0]} result
  */
-const resultCount = (all, id, result) => (all.recent ? formatCount(recentOf(all, id)?.[result] ?? 0) : '–');
+const resultCount = (all, id, result) => formatCount(recentOf(all, id)?.[result] ?? 0);
 
 /** @param {Recent | undefined} recent */
 const lastBooking = (recent) => (recent?.last_booked_at ? time(recent.last_booked_at) : '–');
 
-const RESULTS_NOTE = 'Transactions of the last 15 minutes, on all nodes.';
+/** @param {RequestCounts} all */
+const resultsNote = ({ restarted_at }) => `Transactions of the last 15 minutes, on all nodes.${restarted_at
+  ? ` A node started at ${formatTime(restarted_at)}, so its earlier transactions are missing.` : ''}`;
 
 /**
  * @param {RequestCounts} all
@@ -85,11 +87,11 @@ const statusOf = ({ disabled }) => badge(disabled ? 'disabled' : 'active');
 
 /**
  * @param {Kind} kind
- * @param {RequestCounts} all
+ * @param {() => Promise<RequestCounts>} counts
  */
-function principalList(kind, all) {
-  /** @param {Principal[]} principals */
-  const render = (principals) => table(principals, [
+function principalList(kind, counts) {
+  /** @type {(principals: Principal[], all: RequestCounts) => Node} */
+  const render = (principals, all) => table(principals, [
     { title: 'ID', cell: ({ id }) => idLink(kind, id) },
     { title: 'Dialect', cell: ({ dialect }) => dialectName(dialect?.name) },
     {
@@ -107,24 +109,34 @@ function principalList(kind, all) {
     const principals = await Promise.all(
       listed.map((each) => (fitsPath(each.id) ? get(path`/${kind}s/${each.id}`) : each)));
     return { principals, next: page.next };
-  }, ({ principals }) => render(principals), kind);
+  }, ({ principals }) => load(counts, (all) => render(principals, all), EVERY_MS), kind);
 }
 
-export const providersPage = () => [
-  pageHeader('Providers', {
-    actions: can('operate') && [
-      button('Add gateway', () => addPrincipal('gateway')),
-      button('Add provider', () => addPrincipal('provider'), 'primary'),
-    ],
-  }),
-  load(readCounts, (all) => [
-    unansweredNotice(all.unanswered ?? [], 'Transactions'),
-    card('Game providers', principalList('provider', all)),
-    card('Payment gateways', principalList('gateway', all)),
-    h('p', 'muted', RESULTS_NOTE, ' A declined one has a cause that is the player’s, such as funds, and a refused one has another. ',
-      'A doubtful one has a wrong secret, is a failed read, or is a gateway’s event that reached no player.'),
-  ]),
-];
+/** One read of the counts for the parts of a page, which refresh at about the same time. */
+function sharedCounts() {
+  /** @type {Promise<RequestCounts> | undefined} */
+  let pending;
+  return () => (pending ??= readCounts().finally(() => (pending = undefined)));
+}
+
+export function providersPage() {
+  const counts = sharedCounts();
+  return [
+    pageHeader('Providers', {
+      actions: can('operate') && [
+        button('Add gateway', () => addPrincipal('gateway')),
+        button('Add provider', () => addPrincipal('provider'), 'primary'),
+      ],
+    }),
+    card('Game providers', principalList('provider', counts)),
+    card('Payment gateways', principalList('gateway', counts)),
+    load(counts, (all) => [
+      unansweredNotice(all.unanswered ?? [], 'Transactions'),
+      h('p', 'muted', resultsNote(all), ' A declined one has a cause that is the player’s, such as funds, and a refused one has another. ',
+        'A doubtful one has a wrong secret, is a failed read, or is a gateway’s event that reached no player.'),
+    ], EVERY_MS),
+  ];
+}
 
 /** @param {string} id */
 const traffic = (id) => load(readCounts, (all) => {
@@ -135,7 +147,7 @@ const traffic = (id) => load(readCounts, (all) => {
       ...RESULTS.map(([result, meaning]) => /** @type {[string, string, string]} */ ([label(result), resultCount(all, id, result), meaning])),
       ['Error rate', errorRate(counts) || '–', `${plural(total(counts), 'request')} to node ${all.node}`],
     ]),
-    h('p', 'note', RESULTS_NOTE, recent?.last_booked_at && [' Last booking: ', lastBooking(recent), '.'], ' ', errorsText(all, counts)),
+    h('p', 'note', resultsNote(all), recent?.last_booked_at && [' Last booking: ', lastBooking(recent), '.'], ' ', errorsText(all, counts)),
   ];
 }, 5000);
 

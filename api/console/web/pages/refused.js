@@ -44,6 +44,7 @@ function showDetails(request) {
       : 'The caller was not authenticated, so anyone may have sent this. Its content is not kept.'),
     facts([
       ['Sent by', authenticated && (request.provider ?? request.gateway)],
+      ['Key', request.key],
       ['Time', time(request.at)],
       ['Attempts', attempts > 1 && `${formatCount(attempts)} since ${formatTime(request.first_at)}`],
       ['Received', `From ${request.from}, at ${placeName(request)}`],
@@ -69,6 +70,7 @@ export const refusedTable = (requests, withSender = false) => table(requests, [
   { title: 'ID', cell: ({ id }) => searchLink(id) },
   { title: 'Player', cell: ({ player }) => playerLink(player) },
   { title: 'Round', cell: ({ round }) => searchLink(round) },
+  !withSender && { title: 'From', cell: ({ from, key }) => clipped(key ? `${from}, key ${key}` : from) },
   { title: 'Reason', cell: reason },
   { title: 'Attempts', class: 'num', cell: ({ attempts }) => formatCount(attempts) },
   { title: '', class: 'actions', cell: (each) => button('Details', () => showDetails(each), 'small') },

@@ -115,15 +115,31 @@ groups:
           summary: "A round trip from {{ $labels.instance }} to node {{ $labels.peer }} takes {{ $value | humanizeDuration }}."
           runbook: "docs/monitoring/README.md#florinpeerslow"
 
-      # A series begins with a provider's first request, and increase() would miss its first value.
-      - alert: FlorinProviderUnpaid
+      # A series begins with a provider's first request, and increase() would miss its first value. So a
+      # series counts in full if the scrape of ten minutes ago lacked it.
+      - record: florin:unpaid:10m
         expr: |
           sum by (cluster, provider) (
-            florin_provider_unpaid_total unless last_over_time(florin_provider_unpaid_total[1d] offset 10m)
-            or increase(florin_provider_unpaid_total[10m])) >= 15
+            (florin_provider_unpaid_total unless last_over_time(florin_provider_unpaid_total[1d] offset 10m))
+              and on (job, instance) florin_up offset 10m
+            or increase(florin_provider_unpaid_total[10m]))
+
+      - alert: FlorinProviderUnpaid
+        expr: |
+          florin:unpaid:10m >= 15
+          unless on (cluster, provider) label_replace(florin_principal_disabled, "provider", "$1", "principal", "(.*)")
         labels: {severity: page}
         annotations:
           summary: "{{ $labels.cluster }} refuses wins or rollbacks of {{ $labels.provider }}."
+          runbook: "docs/monitoring/README.md#florinproviderunpaid"
+
+      # For one win that is retried in vain, and for a disabled provider.
+      - alert: FlorinProviderUnpaid
+        expr: florin:unpaid:10m > 0
+        for: 15m
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.cluster }} keeps refusing a win or rollback of {{ $labels.provider }}."
           runbook: "docs/monitoring/README.md#florinproviderunpaid"
 
       # The last term keeps one short outage from raising it.
@@ -181,11 +197,10 @@ groups:
           runbook: "docs/monitoring/README.md#florinoutcomesunknown"
 
       # Some dialects answer 500 to ask for a retry, and some answer a bug with 200. So on a dialect's route,
-      # the counter of bugs decides. A node of a release before 1.2.0 lacks it, and there every 500 counts.
+      # the counter of bugs decides.
       - alert: FlorinInternalErrors
         expr: |
-          sum by (cluster) (florin:responses:5m{status="500"}
-            unless (florin:responses:5m{route=~"/[pg]/.*"} and on (job, instance) florin_internal_errors_total)) > 0
+          sum by (cluster) (florin:responses:5m{status="500",route!~"/[pg]/.*"}) > 0
           or sum by (cluster) (increase(florin_internal_errors_total[5m])) > 0
         labels: {severity: page}
         annotations:
@@ -557,6 +572,13 @@ groups:
           summary: "{{ $labels.cluster }} still runs, although another cluster has replaced it."
           runbook: "docs/monitoring/README.md#florinshardreplaced"
 
+      - alert: FlorinWinsHeld
+        expr: time() - max by (cluster) (florin_held_win_oldest_timestamp_seconds > 0) > 86400
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.cluster }} has held a win for over a day."
+          runbook: "docs/monitoring/README.md#florinwinsheld"
+
       - alert: FlorinKeptEventWaiting
         expr: time() - max by (cluster) (florin_kept_event_oldest_timestamp_seconds > 0) > 900
         for: 1m
@@ -588,125 +610,88 @@ groups:
   - name: florin-business
     interval: 30s
     rules:
-      - record: florin:transactions:5m
-        expr: sum by (deployment, role, principal, result) (increase(florin_transactions_total[5m]))
+      - record: florin:bookings:5m
+        expr: sum by (deployment, role, principal, flow) (increase(florin_bookings_total[5m]))
 
-      # Opened games count as a role of their own, which shows that players are there.
-      - record: florin:booked:5m
+      # An hour follows the night and forgets a peak. The offset keeps a young series from falling at once.
+      # A series begins with a node's first booking, so a nightly job would be its own usual number.
+      - record: florin:bookings:usual
         expr: |
-          sum without (result) (florin:transactions:5m{result="booked"})
-          or label_replace(sum by (deployment) (increase(
-            florin_http_requests_total{route=~"/v1/(sessions|launches)",method="POST",status="201"}[5m])), "role", "games", "", "")
-
-      - record: florin:booking
-        expr: florin:booked:5m > 0
-
-      # A node of a release before 1.2.0 books without counting.
-      - record: florin:uncounted_nodes
-        expr: count by (deployment) (florin_build_info unless on (job, instance) florin_principals_counted)
+          quantile_over_time(0.5, florin:bookings:5m[1h] offset 10m)
+          and count_over_time(florin:bookings:5m[1h] offset 10m)
+            >= on (deployment) group_left 0.8 * max by (deployment) (count_over_time(florin:bookings:5m[1h] offset 10m))
 
       - record: florin:disabled
         expr: max by (deployment, role, principal) (max_over_time(florin_principal_disabled[5m]))
 
-      # The usual number, scaled down when providers, gateways and opened games are all quieter than
-      # usual. No principal adds more than its usual number, so a nightly job does not make a night busy.
-      - record: florin:booked:expected
+      # The usual number of each flow that has fallen under 5% of it. The rule reads its own result, so
+      # that number stays until the flow books again, for up to a day. The last term needs nodes that are
+      # scraped under this deployment's name, and that all count bookings.
+      - record: florin:stopped
         expr: |
-          (florin:booked:usual and florin:established) * on (deployment) group_left max by (deployment) (
-            sum by (deployment, role) (florin:booked:5m{role!="platform"} < florin:booked:usual or florin:booked:usual and florin:booked:5m{role!="platform"})
-            / (sum by (deployment, role) (florin:booked:usual) >= 15))
+          (florin:stopped and florin:bookings:today or florin:bookings:usual)
+          unless florin:bookings:5m > 0.05 * (florin:bookings:usual or florin:stopped)
+          and on (deployment) count by (deployment) (florin_principals_failing) == count by (deployment) (florin_build_info)
 
-      # A quarter, because a provider may follow each refused bet with a rollback that succeeds.
-      - record: florin:refused:5m
-        expr: |
-          sum without (result) (florin:transactions:5m{result="refused"}) >= 10
-            > 0.25 * sum without (result) (florin:transactions:5m{result!="doubtful"})
-
-      # A stranger cannot take bookings away, and adds to this only with a flood. One player makes many
-      # bets, so a provider needs higher numbers.
-      - record: florin:stopped:5m
-        expr: |
-          (florin:booked:expected{role="provider"} >= 1000 or florin:booked:expected{role="gateway"} >= 15
-            or (florin:booked:expected{role="provider"} >= 200 or florin:booked:expected{role="platform"} >= 15)
-              <= 4 * sum without (result) (florin:transactions:5m{result="doubtful"} >= 10))
-          unless florin:booked:5m > 0.05 * florin:booked:expected
-          unless on (deployment) florin:uncounted_nodes
-
-      - record: florin:refused:pages
-        expr: |
-          (florin:refused:5m{role="provider"} >= 50 or florin:refused:5m{role!="provider"})
-          and florin:booked:usual >= 10 unless florin:disabled
-
+      # The nodes decide what is failing. A principal that has booked nothing for a day is being set up.
       - alert: FlorinPrincipalRefused
-        expr: florin:refused:pages
+        expr: |
+          max by (deployment, role, principal) (florin_principal_failing{sign="players"})
+          and on (deployment, principal) florin:bookings:today unless florin:disabled
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "Many transactions of the {{ $labels.role }} {{ $labels.principal }} are refused, for a cause that is not the player's."
+          summary: "Many players of the {{ $labels.role }} {{ $labels.principal }} are refused."
           runbook: "docs/monitoring/README.md#florinprincipalrefused"
 
-      # When everything stops, nothing is expected. So the second term compares with the week before.
-      - alert: FlorinPrincipalStopped
-        expr: |
-          (florin:stopped:5m unless florin:refused:pages unless florin:disabled)
-          or (
-            sum by (deployment, role) (florin:booked:5m{role="provider"} offset 1w unless florin:disabled) >= 1000
-            unless sum by (deployment, role) (florin:booked:5m{role="provider"})
-              > 0.05 * sum by (deployment, role) (florin:booked:5m{role="provider"} offset 1w unless florin:disabled)
-            unless on (deployment) florin:uncounted_nodes)
-        for: 5m
-        labels: {severity: page}
-        annotations:
-          summary: >-
-            {{ if $labels.principal }}The {{ $labels.role }} {{ $labels.principal }} books almost nothing, although the casino is busy.
-            {{- else }}All providers book almost nothing, although they were busy a week ago.{{ end }}
-          runbook: "docs/monitoring/README.md#florinprincipalstopped"
-
-      # For a new, small or disabled principal. A stranger can raise this one, while the principal books nothing.
       - alert: FlorinPrincipalRefused
-        expr: |
-          (florin:refused:5m
-            or sum without (result) (florin:transactions:5m{result="doubtful"}) >= 5
-              unless florin:booked:5m > 0 unless on (deployment) florin:uncounted_nodes)
-          unless florin:refused:pages unless (florin:stopped:5m unless florin:disabled)
+        expr: max by (deployment, role, principal) (florin_principal_failing) unless on (deployment, principal) ALERTS{severity="page"}
         for: 10m
         labels: {severity: warn}
         annotations:
           summary: "Requests in the name of the {{ $labels.role }} {{ $labels.principal }} keep failing."
           runbook: "docs/monitoring/README.md#florinprincipalrefused"
 
-      # For a disabled principal, and for a smaller one that has booked nothing for an hour or a day.
+      # A smaller flow pages if its requests still arrive, as with a wrong secret. The last term is for
+      # the bets of all providers together.
       - alert: FlorinPrincipalStopped
         expr: |
-          (florin:stopped:5m and florin:disabled unless florin:refused:5m)
-          or (
-            (min_over_time(florin:booked:expected{role="provider"}[50m]) >= 100
-                and florin:booked:expected offset 1h unless max_over_time(florin:booked:5m[50m]) > 0
-              or florin:idle:1d unless florin:booked:5m > 0)
-            unless florin:stopped:5m
-            unless on (deployment) max_over_time(florin:uncounted_nodes[1d]))
+          (max without (flow) (
+            florin:stopped{flow="bet"} >= 1000 or florin:stopped{flow="deposit",role="gateway"} >= 15
+            or (florin:stopped{flow="bet"} >= 200 or florin:stopped{role="platform"} >= 15) <= on (deployment, principal) group_left
+              4 * sum by (deployment, principal) (increase(florin_transactions_total{result="doubtful"}[5m])))
+            unless florin:disabled)
+          or (sum by (deployment, role) (florin:stopped{flow="bet"} unless ignoring (flow) florin:disabled) >= 1000
+            unless sum by (deployment, role) (florin:stopped{flow="bet"} unless ignoring (flow) florin:disabled)
+              < 20 * sum by (deployment, role) (florin:bookings:5m{flow="bet"}))
         for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: >-
+            {{ if $labels.principal }}The {{ $labels.role }} {{ $labels.principal }} has
+            {{- else }}All providers have{{ end }} stopped booking.
+          runbook: "docs/monitoring/README.md#florinprincipalstopped"
+
+      - alert: FlorinPrincipalStopped
+        expr: |
+          (florin:stopped{role="provider"} >= 200 or florin:stopped{role="gateway"} >= 15
+            or florin:idle:1d and on (deployment) florin_principals_failing)
+          unless on (deployment, principal) ALERTS{severity="page"}
+        for: 10m
         labels: {severity: warn}
         annotations:
-          summary: "The {{ $labels.role }} {{ $labels.principal }} is disabled, or has booked nothing for unusually long."
+          summary: "The {{ $labels.role }} {{ $labels.principal }} has stopped booking: {{ $labels.flow }}."
           runbook: "docs/monitoring/README.md#florinprincipalstopped"
 
   # These read up to a week of samples, so they run seldom.
   - name: florin-history
     interval: 2m
     rules:
-      - record: florin:booked:usual
-        expr: quantile_over_time(0.5, florin:booked:5m[7d] offset 10m)
+      - record: florin:bookings:today
+        expr: max_over_time(florin:bookings:5m[1d]) > 0
 
-      # A principal has no series before its first transaction, so its median leaves that time out.
-      # Opened games do not measure the history, because releases before 1.2.0 count them too.
-      - record: florin:established
-        expr: |
-          count_over_time(florin:booking[7d])
-            > on (deployment) group_left 0.5 * max by (deployment) (count_over_time(florin:booked:5m{role!="games"}[7d]))
-
-      # Ten or more transactions on an average day of a whole week, and none in the last day.
+      # Ten or more bookings on an average day of a whole week, and none in the last day.
       - record: florin:idle:1d
         expr: |
-          288 * avg_over_time(florin:booked:5m{role=~"provider|gateway"}[6d] offset 1d) >= 10
-          and count_over_time(florin:booked:5m[1d] offset 6d) unless max_over_time(florin:booked:5m[1d]) > 0
+          288 * avg_over_time(florin:bookings:5m{role!="platform"}[6d] offset 1d) >= 10
+          and count_over_time(florin:bookings:5m[1d] offset 6d) unless florin:bookings:today

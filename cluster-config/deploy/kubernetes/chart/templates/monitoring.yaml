@@ -13,7 +13,9 @@ spec:
       interval: 5s
       tlsConfig: {serverName: {{ $florin }}, ca: {secret: {name: {{ $florin }}-home-tls, key: ca.crt}}}
       authorization: {credentials: {name: {{ $florin }}-monitor, key: monitor.key}}
-      relabelings: [{sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}]
+      relabelings:
+        - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}
+        - {targetLabel: deployment, replacement: {{ quote $florin }}}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule

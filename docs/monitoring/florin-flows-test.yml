@@ -1,0 +1,74 @@
+# As florin-alerts-test.yml, for the rules that follow a flow of bookings over hours.
+# promtool test rules docs/monitoring/florin-flows-test.yml
+rule_files: [florin-alerts.yml]
+evaluation_interval: 2m
+group_eval_order: [florin, florin-history, florin-business]
+tests:
+  # A night fades: the bets halve each hour, from 20,000 in five minutes to 150.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x480'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x480'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+4000x59 240000+2000x59 360000+1000x59 420000+500x59 450000+250x59 465000+125x59 472500+60x59 476100+30x59'}
+    alert_rule_test:
+      - eval_time: 1h20m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+      - eval_time: 3h20m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+      - eval_time: 5h20m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+      - eval_time: 7h20m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+  # A match multiplies the bets by fifty for 25 minutes.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x150'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x150'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+200x59 12000+10000x24 262000+200x65'}
+    alert_rule_test:
+      - eval_time: 100m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+      - eval_time: 120m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+  # A provider stops after an hour. It is still stopped when its usual number has fallen to zero.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x300'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x300'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+300x59 18000x180 18300+300x59'}
+      - {series: 'florin_bookings_total{principal="p2",role="provider",flow="bet"}', values: '0+300x300'}
+    alert_rule_test:
+      - eval_time: 4h
+        alertname: FlorinPrincipalStopped
+        exp_alerts:
+          - exp_labels: {severity: "page", role: "provider", principal: "p1"}
+            exp_annotations:
+              summary: "The provider p1 has stopped booking."
+              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+      - eval_time: 4h10m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
+  # The nodes forget a stopped provider's series in a restart. It books again in the third hour.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x180'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x180'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+300x59 18000x19 _x80 300+300x20'}
+      - {series: 'florin_bookings_total{principal="p2",role="provider",flow="bet"}', values: '0+300x180'}
+    alert_rule_test:
+      - eval_time: 150m
+        alertname: FlorinPrincipalStopped
+        exp_alerts:
+          - exp_labels: {severity: "page", role: "provider", principal: "p1"}
+            exp_annotations:
+              summary: "The provider p1 has stopped booking."
+              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+      - eval_time: 166m
+        alertname: FlorinPrincipalStopped
+        exp_alerts: []
