@@ -89,11 +89,11 @@ struct reconcile_request {
 
     struct writer *w;        /* an open map, which receives the members of the result */
     FILE *csv;               /* if set, receives all differences, and `w` receives nothing */
-    uint64_t *n_differences; /* if set, counts the rows of `csv` */
+    uint64_t *n_differences; /* if set, counts the rows of `csv`; 0 means agreement */
     struct bytes
         *kept; /* If set, receives the listed differences in place of `w`, each by blob_append. */
     struct problem *problem;
-    struct bytes *unread; /* receives csv_describe_unread's text; problem->advice may borrow it */
+    struct bytes *unread; /* receives the NUL-terminated note on unread columns, if there are any */
 };
 
 struct reconciler {

@@ -20,16 +20,19 @@ struct item {
     int64_t time_ms;
     struct slice shard; /* the shard of a record; borrowed from the ledger source */
     /* Of a gateway's record: a hash of its id or, for a reversal, of the id that it reverses, so
-     * that a refund and its reversal have the same hash. */
+     * that a refund and its reversal have the same hash. Of a row that may be a part: a hash of its
+     * cells. */
     uint32_t pair_hash;
     enum verdict verdict;
     enum item_type type;
-    bool no_amount;    /* the row gives no amount; a rollback then takes that of its record */
-    bool in_progress;  /* a round that a later row may replace */
-    bool continues;    /* a further step of a rollback that the provider sent as one list */
-    bool unknown_type; /* a row that may move money, but whose type its profile does not know */
-    bool paid_twice;   /* a final settle has paid this win too, and still stands */
-    bool of_webhook;   /* a record that the gateway's own event has booked */
+    bool no_amount;     /* the row gives no amount; a rollback then takes that of its record */
+    bool in_progress;   /* a round that a later row may replace */
+    bool continues;     /* a further step of a rollback that the provider sent as one list */
+    bool unknown_type;  /* a row that may move money, but whose type its profile does not know */
+    bool paid_twice;    /* a final settle has paid this win too, and still stands */
+    bool of_webhook;    /* a record that the gateway's own event has booked */
+    bool may_be_part;   /* a row that may share its transaction's amount with other rows */
+    bool is_instalment; /* such a row whose type says that it does */
     bool of_other_merchant; /* a row of another merchant account than the gateway's */
 
     bool in_file;

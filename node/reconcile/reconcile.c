@@ -14,8 +14,8 @@
  * row that lists one can show up as a difference.
  *
  * A preview compares nothing, and validates only the first 20 rows, so a file that passes can still
- * fail a run. Once the header has been found, an error in the columns or rows is part of the
- * preview's result, so that the user can correct the mapping. */
+ * fail a run, or have further unread columns. Once the header has been found, an error in the
+ * columns or rows is part of the preview's result, so that the user can correct the mapping. */
 #include "node/reconcile/reconcile.h"
 
 #include <stdlib.h>
@@ -38,13 +38,6 @@ static int bad_input(struct problem *problem, const struct fault *fault)
     return -1;
 }
 
-/* Returns the message with which `strict` refuses unread columns, or NULL. That message is kept
- * apart, because its list of columns may be too long for a fault or a problem's detail. */
-static const char *strict_refusal(const struct statement *s)
-{
-    return s->table.options.strict ? (const char *)s->unread->base : NULL;
-}
-
 static int add_item(struct run *run, const struct item *item)
 {
     item_encode(item, run->key_has_player, &run->buffer);
@@ -59,12 +52,7 @@ static int load_statement(struct run *run)
     int rc;
 
     if (statement_open(s, request, &run->fault) != 0 || statement_map(s, &run->fault) != 0) {
-        bad_input(request->problem, &run->fault);
-        if (strict_refusal(s) != NULL) {
-            request->problem->detail[0] = '\0';
-            request->problem->advice = strict_refusal(s);
-        }
-        return -1;
+        return bad_input(request->problem, &run->fault);
     }
     run->key_has_player =
         s->columns[COLUMN_PLAYER] != CSV_NO_COLUMN && (s->by_round || request->ids_per_player);
@@ -241,9 +229,9 @@ int reconcile_preview(const struct reconcile_request *request)
         struct problem problem;
 
         bad_input(&problem, &fault);
-        writer_put_string(request->w, "error",
-                          strict_refusal(&s) != NULL ? strict_refusal(&s) : problem.detail);
+        writer_put_string(request->w, "error", problem.detail);
     }
+    statement_write_unread(&s, request->w);
     statement_close(&s);
     return 0;
 }

@@ -6,7 +6,9 @@
  *
  * A result `agrees` only if every finding is a match, so even a transaction at the period's edge
  * (cut_off) prevents agreement. A statement that lies wholly outside the period does not agree
- * either, although no difference is found. */
+ * either, although no difference is found. Nor does one that has no row of this merchant, or an
+ * unread column. A CSV file then ends with a row that says so, so that an empty file always means
+ * agreement. */
 #include "node/reconcile/run.h"
 
 #include "api/codec/time.h"
@@ -68,6 +70,7 @@ int result_add(struct run *run, const struct comparison *c)
         return -1;
     }
     run->counts[c->finding]++;
+    run->has_compared_row |= c->file != NULL;
     if (c->finding == MATCHED) {
         return 0;
     }
@@ -96,7 +99,8 @@ static int next_difference(struct run *run, struct slice *rendered)
     return rc;
 }
 
-static int write_csv(struct run *run)
+/* `gap` says what was not compared, or is empty. */
+static int write_csv(struct run *run, const char *gap)
 {
     uint64_t size = 0;
     int rc = 1;
@@ -109,6 +113,14 @@ static int write_csv(struct run *run)
                  ? next_difference(run, &row)
                  : -1;
         if (rc == 1 && run->request->n_differences != NULL) {
+            ++*run->request->n_differences;
+        }
+    }
+    if (rc == 0 && gap[0] != '\0') {
+        bytes_clear(&run->buffer);
+        difference_csv_gap(run, gap, &run->buffer);
+        rc = scratch_write(run->request->csv, &size, slice_of_bytes(&run->buffer), &run->fault);
+        if (run->request->n_differences != NULL) {
             ++*run->request->n_differences;
         }
     }
@@ -156,6 +168,20 @@ static bool covers_another_period(const struct run *run)
            (run->statement.last_ms < run->from_ms || run->statement.first_ms >= run->to_ms);
 }
 
+/* Says why no row was compared, or returns "". */
+static const char *note_of(const struct run *run)
+{
+    const struct statement *s = &run->statement;
+
+    if (covers_another_period(run)) {
+        return "The statement covers another period; check from, to and tz.";
+    }
+    return s->has_other_merchant && !s->has_own_merchant && !run->has_compared_row
+               ? "Nothing was compared, because no row of the statement is for this gateway's "
+                 "merchant account. Check the gateway and the file."
+               : "";
+}
+
 static int list_differences(struct run *run, uint64_t limit)
 {
     struct slice rendered;
@@ -188,15 +214,18 @@ static const char *warning_of(const struct run *run)
 
 int result_write(struct run *run)
 {
-    static const char note[] = "The statement covers another period; check from, to and tz.";
-    bool wrong_period = covers_another_period(run);
+    const char *note = note_of(run);
     struct writer *w = run->request->w;
     uint64_t n_differences = 0, limit = run->request->kept != NULL ? SAVED_DIFFERENCES_MAX
                                                                    : run->statement.settings.limit;
 
+    statement_describe_unread(&run->statement, run->request->unread);
+    const char *unread = run->request->unread->len > 0 ? (char *)run->request->unread->base : "";
+
     if (run->request->csv != NULL) {
-        return wrong_period ? problem_set(run->request->problem, PROBLEM_MALFORMED, "%s", note)
-                            : write_csv(run);
+        return covers_another_period(run)
+                   ? problem_set(run->request->problem, PROBLEM_MALFORMED, "%s", note)
+                   : write_csv(run, unread[0] != '\0' ? unread : note);
     }
     writer_put_string(w, "by", run->statement.by_round ? "round" : "transaction");
     write_bound(w, "period_start", run->from_ms);
@@ -213,12 +242,11 @@ int result_write(struct run *run)
         n_differences += f != MATCHED ? run->counts[f] : 0;
     }
     writer_close_map(w);
-    writer_put_bool(w, "agrees", n_differences == 0 && !wrong_period);
-    if (wrong_period) {
-        writer_put_string(w, "note", note);
-    }
+    writer_put_bool(w, "agrees", n_differences == 0 && note[0] == '\0' && unread[0] == '\0');
+    writer_put_given(w, "note", slice_of(note));
     writer_put_given(w, "warning", slice_of(warning_of(run)));
-    writer_put_given(w, "columns_note", slice_of((const char *)run->request->unread->base));
+    writer_put_given(w, "columns_note", slice_of(unread));
+    statement_write_unread(&run->statement, w);
     write_totals(run, w);
     if (skipped_write(run, w) != 0) {
         return -1;

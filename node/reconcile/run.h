@@ -94,6 +94,7 @@ struct run {
 
     uint64_t counts[FINDINGS];
     uint64_t rows, skipped, outside_period;
+    bool has_compared_row;
     struct currency_total totals[RUN_CURRENCIES_MAX]; /* sorted by code */
     struct skipped skipped_groups[RUN_SKIPPED_MAX]; /* the last one takes all further categories */
     size_t n_totals, n_skipped_groups;
@@ -117,6 +118,13 @@ bool ledger_may_omit(const struct run *run, const struct item *row);
 
 /* match.c. Consumes run->items and run->payouts. */
 int match_items(struct run *run);
+/* Places an item in the run's period. */
+struct side side_of(const struct run *run, const struct item *item);
+
+/* parts.c. Among the rows and ledger items of one id, adds the rows that are parts of one
+ * transaction to the first of them, and marks the others as paired. */
+void parts_add_up(const struct run *run, struct side *rows, size_t n_rows,
+                  const struct side *ledger, size_t n_ledger);
 
 /* settles.c. Call settles_note for every scanned record. If the comparison is of a win that the
  * ledger lacks, settles_find then sets its `settle` or `settles_unknown`. It may start another scan
@@ -132,10 +140,12 @@ int skipped_write(struct run *run, struct writer *w);
 int result_add(struct run *run, const struct comparison *c);
 int result_write(struct run *run);
 
-/* difference.c. The last two append to `out`, in the format of the response. */
+/* difference.c. The last three append to `out`, in the format of the response. */
 const char *finding_name(enum finding finding);
 void difference_render(const struct run *run, const struct comparison *c, unsigned scale,
                        struct bytes *out);
 void difference_csv_header(const struct run *run, struct bytes *out);
+/* A row of the kind `incomplete`, which has only a detail. */
+void difference_csv_gap(const struct run *run, const char *detail, struct bytes *out);
 
 #endif

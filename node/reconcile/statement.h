@@ -10,6 +10,7 @@
 #ifndef FLORIN_RECONCILE_STATEMENT_H
 #define FLORIN_RECONCILE_STATEMENT_H
 
+#include "api/files/csv/unread.h"
 #include "node/reconcile/settings.h"
 
 enum { STATEMENT_ZONES_MAX = 32, STATEMENT_SCALES_MAX = 64 };
@@ -34,7 +35,9 @@ struct statement {
     int64_t days_from_ms, days_to_ms;
     /* For each type, the rows with a positive amount less those with a negative amount. */
     int64_t sign_votes[ITEM_TYPES];
-    bool guessed_zone; /* a time had no zone, so it was read in tz */
+    struct csv_unread unread;
+    bool has_own_merchant, has_other_merchant; /* by merchant_column */
+    bool guessed_zone;                         /* a time had no zone, so it was read in tz */
     struct {
         char name[ZONE_NAME_MAX + 1];
         struct zone *zone; /* NULL if tzdata has none of this name */
@@ -42,7 +45,6 @@ struct statement {
     size_t n_zones;
     struct ledger_source *ledger;      /* NULL in a preview */
     const struct statement_form *form; /* the request's, or NULL */
-    struct bytes *unread;              /* the request's */
     struct slice merchant_id;          /* the request's */
     struct {
         char currency[SHORT_ID_MAX + 1];
@@ -59,8 +61,7 @@ int statement_open(struct statement *s, const struct reconcile_request *request,
 void statement_close(struct statement *s);
 
 /* Finds the column of each field, and maps as many as it can even after an error. Returns 0, or -1
- * if the rows cannot be read with these columns. If `strict` refuses unread columns, the reason is
- * in *unread and not in the fault. */
+ * if the rows cannot be read with these columns. */
 int statement_map(struct statement *s, struct fault *fault);
 
 /* Reads the next row. Returns 1 and an item whose amount has the sign that the file gives it, 0 at
@@ -85,6 +86,12 @@ static inline bool statement_names_dispute(const struct statement *s, const stru
     return row->type == ITEM_CHARGEBACK && row->own_id[0] != '\0' &&
            statement_has_profile(s, "stripe");
 }
+
+/* unread.c. Replaces *note with a NUL-terminated text that names the unread columns and their
+ * remedy. It stays empty if there are none. */
+void statement_describe_unread(const struct statement *s, struct bytes *note);
+/* Writes the member `unread_columns`, if there are any. */
+void statement_write_unread(const struct statement *s, struct writer *w);
 
 /* times.c. Sets the item's time from the current row. 0 or -1. */
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault);

@@ -52,7 +52,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         check(file, (struct rates_options){0});
         check(file, (struct rates_options){.base = "gbp", .from_day = 20000});
         check(file, (struct rates_options){.csv = {.decimal = "comma", .spreadsheet = true}});
-        check(file, (struct rates_options){.base = "SEK", .invert = true, .codes = "mBTC"});
+        check(file, (struct rates_options){.base = "SEK", .invert = true});
         fclose(file);
     }
     return 0;

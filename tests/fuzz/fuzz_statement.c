@@ -64,7 +64,7 @@ static void check(int (*work)(const struct reconcile_request *), FILE *file, enu
         writer_close_map(&w);
         parsed = json_loadb((const char *)out.base, out.len, JSON_ALLOW_NUL, NULL);
     } else if (problem.status == 400) {
-        parsed = json_string(problem.detail[0] != '\0' ? problem.detail : problem.advice);
+        parsed = json_string(problem.detail);
     }
     if (parsed == NULL) {
         abort();
@@ -84,7 +84,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                 {ACCOUNT_PROVIDER, {0}},
                 {ACCOUNT_GATEWAY, {.spreadsheet = "true", .currency = "EUR"}},
                 {ACCOUNT_PROVIDER, {.encoding = "cp949", .date_order = "ymd"}},
-                {ACCOUNT_PROVIDER, {.unit_column = "unit", .strict = "true"}}};
+                {ACCOUNT_PROVIDER, {.unit_column = "unit", .ignore = "note|column 2"}}};
     const size_t n_runs = sizeof runs / sizeof *runs, choice = size % (n_runs + 1);
     FILE *file = fmemopen((void *)data, size, "r");
 

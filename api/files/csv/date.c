@@ -16,7 +16,7 @@
 #include <ctype.h>
 #include <strings.h>
 
-#include "api/files/csv/encoding.h"
+#include "api/files/csv/narrow.h"
 
 enum { SERIAL_OF_1970 = 25569, DAYS_BEFORE_1970 = 719162, MINUTE_MS = 60000 };
 

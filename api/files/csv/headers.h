@@ -1,4 +1,4 @@
-/* The words of a header, and the list of a table's unread columns. One thread for each table. */
+/* Matches the words of a header. Pure; any thread. */
 #ifndef FLORIN_CSV_HEADERS_H
 #define FLORIN_CSV_HEADERS_H
 
@@ -16,14 +16,5 @@
 /* True if the extended regular expression matches the header's words, which are in lower case with
  * one space between them. So `^user id 2$` matches user_id_2, UserID2 and "User-Id (2)". */
 bool csv_header_matches(struct slice header, const char *pattern);
-
-/* Describes the unread columns: those that neither the option `ignore` nor csv_table_use has
- * marked. Replaces *message with a NUL-terminated text, and returns false if there is nothing to
- * say.
- *
- * Under the option `strict`, the text is a refusal that lists all unread columns. Otherwise the
- * text is a note of under 2 KiB, which also lists the columns that are read although they are
- * ignored. */
-bool csv_describe_unread(const struct csv_table *t, struct bytes *message);
 
 #endif

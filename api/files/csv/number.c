@@ -15,7 +15,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "api/files/csv/encoding.h"
+#include "api/files/csv/narrow.h"
 
 enum { DIGITS_MAX = 36, WHOLE_DIGITS_MAX = 19, BINARY_DIGITS = 15 };
 

@@ -9,7 +9,10 @@
  *
  * These checks cannot catch every wrong unit. Without a named unit, 3550 under the header `amount`
  * is read as 3550.00. In a column of cents, 35.00 counts as 35 cents, and is read as 0.35. */
+#define _GNU_SOURCE /* strcasestr */
 #include "api/files/csv/units.h"
+
+#include <ctype.h>
 
 #include "api/files/csv/headers.h"
 
@@ -19,13 +22,16 @@ static const char minor_units[] = CSV_WORD(
     "cents?|cts?|centimes|centavos|minor(units?)?|subunits?|pence|penn(y|ies)|kopecks?|"
     "paise|kobo|grosze?|rappen|micros?|millis?|nanos?|sats|satoshis?|g?wei|x 100+|e [2-9]");
 
-struct slice csv_without_point_zero(struct slice text)
+/* Removes a final ".0", because some programs write every whole number as 2.0. */
+static struct slice without_point_zero(struct slice text)
 {
     text.len -= text.len > 2 && strcmp(text.base + text.len - 2, ".0") == 0 ? 2 : 0;
     return text;
 }
 
-int csv_implied_places(struct slice text)
+/* The decimal places that a unit implies, or CSV_NO_UNIT. 2, 100, 0.01 and "cents" all imply two
+ * places. 1 is read as a divisor, and so implies none. */
+static int implied_places(struct slice text)
 {
     const char *s = text.base;
     uint64_t n;
@@ -36,7 +42,7 @@ int csv_implied_places(struct slice text)
     if (text.len > 3 && text.len <= PLACES_MAX + 2 && s[0] == '0' && (s[1] == '.' || s[1] == ',')) {
         return strcmp(s + 2 + strspn(s + 2, "0"), "1") == 0 ? (int)text.len - 2 : CSV_NO_UNIT;
     }
-    text = csv_without_point_zero(text);
+    text = without_point_zero(text);
     if (slice_number(text, &n) != 0 || text.len > PLACES_MAX + 1) {
         return CSV_NO_UNIT;
     }
@@ -44,6 +50,29 @@ int csv_implied_places(struct slice text)
         return (int)text.len - 1;
     }
     return n <= NANOS_SCALE || n == PLACES_MAX ? (int)n : CSV_NO_UNIT;
+}
+
+bool csv_is_currency_code(struct slice text)
+{
+    static const char codes[] =
+        " AED AFN ALL AMD ANG AOA ARS AUD AWG AZN BAM BBD BDT BGN BHD BIF BMD BND BOB BRL BSD BTN"
+        " BWP BYN BZD CAD CDF CHF CLP CNH CNY COP CRC CUP CVE CZK DJF DKK DOP DZD EGP ERN ETB EUR"
+        " FJD FKP GBP GEL GHS GIP GMD GNF GTQ GYD HKD HNL HRK HTG HUF IDR ILS INR IQD IRR ISK JMD"
+        " JOD JPY KES KGS KHR KMF KPW KRW KWD KYD KZT LAK LBP LKR LRD LSL LYD MAD MDL MGA MKD MMK"
+        " MNT MOP MRU MUR MVR MWK MXN MYR MZN NAD NGN NIO NOK NPR NZD OMR PAB PEN PGK PHP PKR PLN"
+        " PYG QAR RON RSD RUB RWF SAR SBD SCR SDG SEK SGD SHP SLE SOS SRD SSP STN SYP SZL THB TJS"
+        " TMT TND TOP TRY TTD TWD TZS UAH UGX USD UYU UZS VES VND VUV WST XAF XAG XAU XCD XCG XDR"
+        " XOF XPF YER ZAR ZMW ZWG SDR BTC BCH ETH LTC XRP TRX BNB DOGE USDT USDC"
+        /* Former currencies, which the European Central Bank's history still has. */
+        " CYP EEK LTL LVL MTL ROL SIT SKK TRL ";
+    char word[8];
+
+    if (text.len < 3 || text.len > 4 || !isalpha((unsigned char)text.base[0]) ||
+        !isupper((unsigned char)text.base[0]) != !isupper((unsigned char)text.base[1])) {
+        return false; /* Bob and Ron are names */
+    }
+    snprintf(word, sizeof word, " %.*s ", (int)text.len, text.base);
+    return strcasestr(codes, word) != NULL;
 }
 
 int csv_minor_places(struct slice currency, int scale)
@@ -58,21 +87,21 @@ int csv_minor_places(struct slice currency, int scale)
     return csv_name_in(currency, "BHD|IQD|JOD|KWD|LYD|OMR|TND") ? 3 : 2;
 }
 
-bool csv_has_fraction(struct slice text, int places)
+bool csv_has_fraction(struct slice text)
 {
     const char *mark = strpbrk(text.base, ".,");
 
-    while (mark != NULL && places != 3 && strspn(mark + 1, "0123456789") == 3) {
+    while (mark != NULL && strspn(mark + 1, "0123456789") == 3) {
         mark = strpbrk(mark + 1, ".,");
     }
-    return mark != NULL && csv_without_point_zero(text).len == text.len;
+    return mark != NULL && without_point_zero(text).len == text.len;
 }
 
 int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
                        int scale, nanos *out, struct fault *fault)
 {
     int places =
-        unit.column == CSV_NO_COLUMN ? unit.places : csv_implied_places(csv_text(t, unit.column));
+        unit.column == CSV_NO_COLUMN ? unit.places : implied_places(csv_text(t, unit.column));
 
     if (places == CSV_NO_UNIT && unit.column != CSV_NO_COLUMN) {
         return csv_cell_error(t, unit.column, fault,
@@ -86,10 +115,10 @@ int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, st
         if (csv_header_matches(t->header.cells[column], minor_units)) {
             return csv_cell_error(
                 t, column, fault,
-                "may be in minor units; set --amount-scale (amount_scale in a "
-                "statement's request) to 2 for cents, or to 0 for whole units. If the currencies "
-                "have different minor units, as EUR and JPY do, add a column of decimal places and "
-                "use --map unit=COLUMN instead");
+                "may be in minor units; set amount_scale (--amount-scale) to 2 for cents, or to 0 "
+                "for "
+                "whole units. For currencies with different minor units, name a column of "
+                "decimal places in unit_column (--map unit=COLUMN)");
         }
         t->in_major_units[column] = true;
     }

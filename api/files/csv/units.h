@@ -12,12 +12,9 @@ struct csv_unit {
     int places; /* implied decimal places, without such a column; or CSV_NO_UNIT */
 };
 
-/* Removes a final ".0", because some programs write every whole number as 2.0. */
-struct slice csv_without_point_zero(struct slice text);
-
-/* The decimal places that a unit implies, or CSV_NO_UNIT. 2, 100, 0.01 and "cents" all imply two
- * places. 1 is read as a divisor, and so implies none. */
-int csv_implied_places(struct slice text);
+/* True for the code of a common currency or coin, such as EUR or btc. False for a capitalized word
+ * such as Bob. */
+bool csv_is_currency_code(struct slice text);
 
 /* Guesses the decimal places of a currency's usual minor unit. `scale` is the ledger's, which may
  * be finer. */
@@ -25,8 +22,8 @@ int csv_minor_places(struct slice currency, int scale);
 
 /* Whether an amount is written with a fraction, which suggests that it is not in minor units: true
  * for 35.50 and 35.00, but not for 3550.0. A mark before three digits may separate thousands, so it
- * counts only if the unit in question has three `places`. */
-bool csv_has_fraction(struct slice text, int places);
+ * does not count. */
+bool csv_has_fraction(struct slice text);
 
 /* Like csv_amount, but converts minor units. If the user has named no unit and `scale` is above 0,
  * it refuses a nonzero amount under a header such as amount_cents. 0, or -1 with the fault set. */

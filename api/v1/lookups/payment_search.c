@@ -14,6 +14,7 @@
 #include <sodium.h>
 #include <sys/param.h>
 
+#include "api/backend/reports.h"
 #include "api/request/shard_choice.h"
 #include "api/throttle/turns.h"
 #include "statemachine/types/dialect/unallocated_entry.h"
@@ -309,6 +310,38 @@ static int find_reversed(const struct payment_search *s, struct payment_row *row
     return 0;
 }
 
+/* Clears row->matches unless the filter admits the player's segment. As in reports, a payment
+ * without a player has no segment. */
+static int filter_segment(const struct payment_search *s, struct payment_row *row)
+{
+    const struct report_query wanted = {.filters[BY_SEGMENT] = slice_of(s->filter->segments),
+                                        .excluded_segments =
+                                            slice_of(s->filter->excluded_segments)};
+    const struct query q = {QUERY_PLAYER, .player = row->player};
+    struct ticket *held;
+    struct answer a;
+
+    if (wanted.filters[BY_SEGMENT].len + wanted.excluded_segments.len == 0) {
+        return 0;
+    }
+    row->matches = report_query_has_segment(&wanted, slice_of(""));
+    if (row->player.len == 0) {
+        return 0;
+    }
+    /* A segment never changes, so a stale answer that finds the player is right. */
+    if (ask(s->x, row->shard, TICKET_STALE_QUERY, &q, &held, &a) != 0 &&
+        ask(s->x, row->shard, TICKET_QUERY, &q, &held, &a) != 0) {
+        if (s->x->problem.verdict != VERDICT_UNKNOWN_PLAYER) {
+            return -1;
+        }
+    } else {
+        row->matches = report_query_has_segment(&wanted, a.profile.segment);
+        ticket_release(held);
+    }
+    s->x->problem = (struct problem){0};
+    return 0;
+}
+
 int payment_search_step(struct payment_search *s, struct payment_row *row)
 {
     struct payment_lane *newest = NULL;
@@ -330,6 +363,9 @@ int payment_search_step(struct payment_search *s, struct payment_row *row)
     *row = *newest_row(newest);
     newest->rows.len -= sizeof *row;
     s->cursor.shards[row->shard].next = row->seq - 1;
+    if (row->matches && filter_segment(s, row) != 0) {
+        return -1;
+    }
     return row->matches && row->type == COMMAND_REVERSAL && row->reversed.len > 0
                ? find_reversed(s, row)
                : 0;

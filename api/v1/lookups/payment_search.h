@@ -15,6 +15,7 @@ struct payment_filter {
     bool applied, rejected;
     char gateway[ID_MAX + 1], currency[ID_MAX + 1]; /* empty: any */
     struct amount_range amounts;
+    char segments[ID_MAX + 1], excluded_segments[ID_MAX + 1]; /* lists, as reports take them */
 };
 
 /* What the list shows of a record. */
@@ -53,7 +54,7 @@ bool payment_search_is_done(const struct payment_search *s);
 
 /* Takes the next row of a search that is not done. The row is valid until the next step. The first
  * step reads a window of each shard, and a later step at most one window. For a reversal, a
- * step also reads the reversed transaction. */
+ * step also reads the reversed transaction, and under a filter by segment, the player. */
 int payment_search_step(struct payment_search *s, struct payment_row *row);
 
 void payment_search_end(struct payment_search *s);

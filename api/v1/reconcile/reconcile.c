@@ -30,6 +30,7 @@
 #include "api/v1/render.h"
 
 enum { RUNNING_MAX = 2, BLOCK_BYTES = 16 << 10, RESULT_ID_BYTES = 16, SAVED_PAGE = 100 };
+enum { WARNING_BYTES_MAX = 2000 }; /* proxies limit the size of headers */
 
 struct job {
     crypto_generichash_state digest; /* of the statement */
@@ -170,7 +171,11 @@ static int respond_with_file(struct exchange *x, struct job *job)
     }
     snprintf(count, sizeof count, "%" PRIu64, n_differences);
     exchange_add_header(x, "Florin-Differences", count);
-    if (job->unread.len > 0) {
+    if (job->unread.len > WARNING_BYTES_MAX) {
+        exchange_add_header(x, "Florin-Warning",
+                            "The result is incomplete, because many columns were not compared. "
+                            "The file's last row names them.");
+    } else if (job->unread.len > 0) {
         exchange_add_header(x, "Florin-Warning", (const char *)job->unread.base);
     }
     return 0;
@@ -352,17 +357,7 @@ static int serve(struct exchange *x, int (*work)(struct exchange *x, struct job 
     if (job.request.statement != NULL) {
         fclose(job.request.statement);
     }
-    /* The problem may borrow job.unread, so the exchange takes that text over. It first releases
-     * any file of differences, which an error does not send. */
-    if (rc != 0) {
-        if (x->release != NULL) {
-            x->release(x->context);
-        }
-        x->context = job.unread.base;
-        x->release = free;
-    } else {
-        bytes_release(&job.unread);
-    }
+    bytes_release(&job.unread);
     bytes_release(&job.merchant_id);
     return rc;
 }

@@ -26,6 +26,7 @@ enum ctl_command_flag {
     CTL_LAST_IS_FOREIGN = 1 << 2,     /* the last argument may start with a hyphen */
     CTL_LOCAL_WITH_ARGUMENT = 1 << 3, /* given a file, it needs no endpoint or key */
     CTL_COMPARES_SHARDS = 1 << 4,     /* once each shard has passed, duplicates are looked for */
+    CTL_READS_TABLE = 1 << 5,         /* takes --strict, which asks for what it does anyway */
 };
 
 struct ctl_command {

@@ -80,6 +80,7 @@ static void table_init(struct option_table *t, const struct ctl_command *only)
     for (size_t i = 0; (c = cli_command_at(i)) != NULL; i++) {
         if (only == NULL || c == only) {
             declare(t, c->usage);
+            declare(t, (c->flags & CTL_READS_TABLE) != 0 ? "--strict" : "");
         }
     }
 }

@@ -149,13 +149,14 @@ static int show(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_game_weight_commands[] = {
     {"game-weights add",
      "ID [FILE] --default PERCENT [--rule GAME=PERCENT]... [--map FIELD=COLUMN]... "
-     "[--ignore COLUMN]... [--strict] [--unit percent|fraction] [--encoding NAME] [--literal-ids]",
+     "[--ignore COLUMN]... [--unit percent|fraction] [--encoding NAME] [--separator CHAR] "
+     "[--header-line N] [--literal-ids]",
      1, 2, CTL_OPERATOR, add,
      "Create a set of game weights, which says how much of a stake counts towards wagering and "
      "cannot be changed. GAME is PROVIDER/GAME, or PROVIDER for its other games. FILE holds up to "
      "1,000 rules as CSV, with the columns provider, game and percent. With --unit fraction, the "
      "file's 0.1 is 10% and its 1 is 100%.",
-     .shards = CTL_ALL_SHARDS},
+     .shards = CTL_ALL_SHARDS, .flags = CTL_READS_TABLE},
     {"game-weights show", "ID", 1, 1, CTL_PLATFORM, show, "Show a set of game weights.",
      .shards = CTL_ALL_SHARDS},
     {0},

@@ -78,7 +78,8 @@ static int find_today(const char *tz, char date[static DATE_SIZE])
 
 static int build_path(struct listing *l)
 {
-    static const char *const passed_on[] = {"tz", "type", "gateway", "outcome", "currency"};
+    static const char *const passed_on[] = {"tz",      "type",     "gateway",
+                                            "outcome", "currency", "segment"};
     const struct ctl *ctl = l->ctl;
     struct ctl_period period;
     char today[DATE_SIZE];
@@ -97,10 +98,15 @@ static int build_path(struct listing *l)
     ctl_path_add(l->path, sizeof l->path, "to", period.to);
     ctl_path_add(l->path, sizeof l->path, "min_amount", ctl_option(ctl, "min-amount"));
     ctl_path_add(l->path, sizeof l->path, "max_amount", ctl_option(ctl, "max-amount"));
+    if (ctl_option_at(ctl, "exclude-segment", 1) != NULL) {
+        return ctl_fail(CTL_USAGE, "give --exclude-segment only once; it takes a list with commas");
+    }
+    ctl_path_add(l->path, sizeof l->path, "exclude_segment", ctl_option(ctl, "exclude-segment"));
     for (size_t i = 0; i < sizeof passed_on / sizeof *passed_on; i++) {
         /* If only the last value counted, the list would lack the rows of the others. */
         if (ctl_option_at(ctl, passed_on[i], 1) != NULL) {
-            return ctl_fail(CTL_USAGE, "give --%s only once; --type takes a list with commas",
+            return ctl_fail(CTL_USAGE,
+                            "give --%s only once; --type and --segment take a list with commas",
                             passed_on[i]);
         }
         ctl_path_add_option(ctl, l->path, passed_on[i]);
@@ -276,10 +282,12 @@ const struct ctl_command ctl_payment_list_commands[] = {
     {"payments",
      "[--from TIME] [--to TIME] [--month YYYY-MM] [--tz ZONE] [--type LIST] [--gateway ID] "
      "[--outcome applied|rejected] [--currency CODE] [--min-amount AMOUNT] [--max-amount AMOUNT] "
-     "[--format table|json|csv] [--bom] [--output FILE] [--force]",
+     "[--segment LIST] [--exclude-segment LIST] [--format table|json|csv] [--bom] [--output FILE] "
+     "[--force]",
      0, 0, CTL_PLATFORM, list_payments,
      "List or save the payments of all players, newest first. TIME is an RFC 3339 time, or a date "
-     "in --tz (default UTC), and is inclusive. The default period is today. LIST has some of "
+     "in --tz (default UTC), and is inclusive. The default period is today. Segments count as in "
+     "reports. --type has some of "
      "deposit, unallocated, withdrawal, withdrawal_confirm, withdrawal_cancel, withdrawal_return, "
      "refund, chargeback, reversal and correction, separated by commas. The search reads every "
      "ledger entry of the period, and writes nothing unless it reaches the end. --output takes the "

@@ -7,7 +7,7 @@
 
 /* The options that the imports of players and transactions share with `florinctl reconcile`. */
 #define INPUT_USAGE                                                                                \
-    "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--strict] [--currency CODE] "                   \
+    "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--currency CODE] "                              \
     "[--decimal point|comma] [--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] "     \
     "[--header-line N] [--sheet NAME] [--literal-ids]"
 
@@ -25,14 +25,20 @@ struct input {
 int input_open(const struct ctl *ctl, const char *path, struct input *out);
 void input_close(struct input *in);
 
-/* Prints the table's unread columns, if it has any. Under --strict it then returns -1 with the
- * fault set; else 0. */
-int input_check_unread(const struct csv_table *t, struct fault *fault);
+/* What a reader advises about its unread columns. */
+struct input_advice {
+    /* Optional. The field that --map should give a column of this name, or NULL. */
+    const char *(*field_of)(const void *context, struct slice name);
+    const void *context;
+    const char *text; /* names the fields, and says what to do before ignoring a column */
+};
+
+/* Refuses a table that has unread columns (unread.h), after printing a line with the options for
+ * each. Also prints which lines were skipped as a title. Call it before reading rows. Returns 0, or
+ * -1 with the fault set. */
+int input_check_unread(struct csv_table *t, struct input_advice advice, struct fault *fault);
 
 /* The options of the command line. They borrow from both arguments. */
 struct csv_options input_options(const struct ctl *ctl, const struct input *in);
-
-/* The ledger's currencies as csv_assumptions.codes takes them: a new JSON string, or NULL. */
-json_t *input_codes(const json_t *currencies);
 
 #endif

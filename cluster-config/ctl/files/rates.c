@@ -44,10 +44,8 @@ static int read_day(const struct ctl *ctl, const char *option, int64_t *day)
 static int read_file(struct ctl *ctl, const char *path, const json_t *currencies,
                      struct file_rates *rates)
 {
-    json_t *codes = input_codes(currencies);
     struct rates_options options = {.base = ctl_option(ctl, "base"),
                                     .currencies = currencies,
-                                    .codes = json_string_value(codes),
                                     .mapped = json_object(),
                                     .invert = ctl_flag(ctl, "invert")};
     struct fault fault;
@@ -65,7 +63,6 @@ static int read_file(struct ctl *ctl, const char *path, const json_t *currencies
         input_close(&in);
     }
     json_decref(options.mapped);
-    json_decref(codes);
     return rc;
 }
 
@@ -197,19 +194,20 @@ static int list(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_rate_commands[] = {
     {"rates import",
      "FILE [--base CODE] [--invert] [--from DATE] [--date DATE] [--dry-run] "
-     "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--strict] [--decimal point|comma] "
+     "[--map FIELD=COLUMN]... [--ignore COLUMN]... [--decimal point|comma] "
      "[--date-order dmy|mdy|ymd] [--encoding NAME] [--separator CHAR] [--header-line N] "
      "[--sheet NAME]",
      1, 1, CTL_OPERATOR, import,
      "Add or correct the exchange rates that reports use. FILE is CSV or xlsx. It has a column "
      "date and one for each currency; a column currency and one for each day; or the columns date, "
      "currency, rate and perhaps base, units or exponent. --map names another column, and "
-     "--map USD=NAME what the file calls a currency. --date dates a file without dates.\n"
+     "--map USD=NAME what the file calls a currency. Any other column with values needs --ignore. "
+     "--date dates a file without dates.\n"
      "A rate is the price of one unit of the base, which is EUR by default. With --invert, it is "
      "the price of the currency in the base. Currencies that the ledger lacks are left out, as are "
      "rates before --from. --dry-run shows the rates and stores none. Importing a file again is "
      "safe. See docs/reference/files.md.",
-     .shards = CTL_ALL_SHARDS},
+     .shards = CTL_ALL_SHARDS, .flags = CTL_READS_TABLE},
     {"rates list", "[--month YYYY-MM] [--from DATE] [--to DATE] [--currency CODE]", 0, 0,
      CTL_PLATFORM, list, "List exchange rates, oldest first.", .shards = CTL_ALL_SHARDS},
     {0},

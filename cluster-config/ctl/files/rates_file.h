@@ -14,7 +14,6 @@ struct rates_options {
     struct csv_options csv;
     const char *base;         /* of the rates that name none; NULL: EUR */
     const json_t *currencies; /* the ledger's: objects with a `code` */
-    const char *codes;        /* the same, as csv_assumptions.codes */
     json_t *mapped;   /* by --map: for a field or a currency, its name in the file; or NULL */
     bool invert;      /* a rate is the price of the currency in the base */
     int64_t day;      /* days since 1970, for a file without dates; or 0 */

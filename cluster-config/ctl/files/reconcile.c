@@ -85,7 +85,7 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
         "provider",     "gateway",      "tz",       "file-tz",  "by",      "types",      "currency",
         "amount-scale", "reversal-ids", "cutoff-s", "margin-h", "decimal", "date-order", "encoding",
         "separator",    "header-line",  "limit",    "format",   "save"};
-    static const char *const flags[] = {"literal-ids", "strict", "signed-amounts", "bom"};
+    static const char *const flags[] = {"literal-ids", "signed-amounts", "bom"};
     const char *value = ctl_option(ctl, "profile");
     struct ctl_period period;
 
@@ -119,15 +119,27 @@ static int collect_parameters(const struct ctl *ctl, json_t *parameters)
     return rc;
 }
 
+/* A file has no summary, so only a header says whether the statement agrees. */
+static int write_file(const struct ctl *ctl, FILE *response)
+{
+    uint64_t n;
+
+    if (slice_number(slice_of(ctl_http_header(ctl, "Florin-Differences")), &n) != 0) {
+        return ctl_fail(CTL_UNAVAILABLE,
+                        "the response has no number in the header Florin-Differences, so the "
+                        "result is unknown; let any proxy pass that header, or use --json");
+    }
+    const int rc = result_write_file(ctl, response);
+
+    return rc == CTL_OK && n > 0 ? CTL_REFUSED : rc;
+}
+
 static int show(const struct ctl *ctl, const char *format, FILE *response)
 {
     bool preview = ctl_flag(ctl, "preview");
 
     if (!preview && result_is_file(format)) {
-        int rc = result_write_file(ctl, response);
-        bool differs = strcmp(ctl_http_header(ctl, "Florin-Differences"), "0") != 0;
-
-        return rc == CTL_OK && differs ? CTL_REFUSED : rc;
+        return write_file(ctl, response);
     }
     json_t *result = json_loadf(response, JSON_ALLOW_NUL, NULL);
     if (result == NULL) {
@@ -182,12 +194,11 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
         ctl->has_written = true;
     }
     if (reply.status == 400 && ctl_text(reply.body, "detail")[0] != '\0') {
-        /* ctl_fail would cut a list of unread columns. */
-        escape_print_line(stderr, "florinctl: ", slice_of(ctl_text(reply.body, "detail")));
+        ctl_fail(rc, "%s", ctl_text(reply.body, "detail"));
     } else if (rc != CTL_OK) {
         ctl_fail(rc, "%s", r.fault.text);
     } else if (ctl_http_header(ctl, "Florin-Warning")[0] != '\0') {
-        ctl_fail(CTL_OK, "note: %s", ctl_http_header(ctl, "Florin-Warning"));
+        escape_print_line(stderr, "florinctl: ", slice_of(ctl_http_header(ctl, "Florin-Warning")));
     }
     ctl_reply_release(&reply);
     return rc;
@@ -241,7 +252,8 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "[--reversal-ids own|original] [--cutoff-s SECONDS] [--margin-h HOURS] " INPUT_USAGE,
      1, 1, CTL_PLATFORM, reconcile,
      "Compare a CSV or xlsx statement with the ledger. No money moves. Exits with 0 if they agree "
-     "and 1 if they differ. The period defaults to the days that the statement covers.\n"
+     "and 1 if they differ or the result is incomplete, as while a column with values is neither "
+     "read nor named by --ignore. The period defaults to the days that the statement covers.\n"
      "FIELD is id, type, player, currency, amount, debit, credit, time, zone, round, bet or win; "
      "columns with these names need no --map. --map unit=COLUMN reads a column that says with 2 or "
      "100 that amounts are in cents. The built-in profiles are stripe, adyen and pragmatic. "
@@ -249,6 +261,6 @@ const struct ctl_command ctl_reconcile_commands[] = {
      "writes all differences as CSV "
      "or xlsx. See "
      "docs/integrating/reconciliation.md.",
-     .shards = CTL_ALL_SHARDS},
+     .shards = CTL_ALL_SHARDS, .flags = CTL_READS_TABLE},
     {0},
 };

@@ -13,6 +13,8 @@
 #include <strings.h>
 #include <unistd.h>
 
+#include "cluster-config/ctl/base/escape.h"
+
 static bool is_saved(const json_t *result)
 {
     return json_object_get(result, "saved_at") != NULL;
@@ -58,6 +60,31 @@ void result_show_progress(const struct ctl *ctl, const json_t *result)
             ctl_number(result, "open"), ctl_number(result, "resolved"), ctl_text(result, "status"));
 }
 
+static bool has_differences(const json_t *result)
+{
+    return json_array_size(json_object_get(result, "differences")) > 0 ||
+           json_is_true(json_object_get(result, "truncated")) || ctl_number(result, "open") > 0 ||
+           ctl_number(result, "resolved") > 0;
+}
+
+static void show_verdict(const json_t *result)
+{
+    static const char *const notes[] = {"note", "columns_note"};
+
+    for (size_t i = 0; i < sizeof notes / sizeof *notes; i++) {
+        if (json_object_get(result, notes[i]) != NULL) { /* ctl_say would cut a list of columns */
+            putchar('\n');
+            escape_print_line(stdout, "", slice_of(ctl_text(result, notes[i])));
+        }
+    }
+    if (json_is_true(json_object_get(result, "agrees"))) {
+        puts("\nThe statement and the ledger agree.");
+    } else {
+        puts(has_differences(result) ? "\nThe statement and the ledger differ."
+                                     : "\nThe result is incomplete.");
+    }
+}
+
 int result_show(const struct ctl *ctl, const json_t *result)
 {
     static const char *const totals[] = {"currency",   "file",    "ledger",
@@ -80,15 +107,7 @@ int result_show(const struct ctl *ctl, const json_t *result)
     if (json_object_get(result, "warning") != NULL) {
         ctl_fail(CTL_OK, "warning: %s", ctl_text(result, "warning"));
     }
-    if (json_object_get(result, "columns_note") != NULL) {
-        ctl_fail(CTL_OK, "note: %s", ctl_text(result, "columns_note"));
-    }
-    if (json_object_get(result, "note") != NULL) {
-        putchar('\n');
-        ctl_say(ctl, "%s", ctl_text_or(result, "note", ""));
-    }
-    printf("\nThe statement and the ledger %s.\n",
-           json_is_true(json_object_get(result, "agrees")) ? "agree" : "differ");
+    show_verdict(result);
     if (is_saved(result)) {
         result_show_progress(ctl, result);
     }

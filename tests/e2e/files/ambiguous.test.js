@@ -44,8 +44,8 @@ test('a date that may start with its year needs --date-order', async () => {
   await refused(excluded('28. 1. 15.', '1999-12-31', '99. 12. 31.'), /line 2.*ambiguous/);
   await refused(excluded('31/12/2099'), /contradicts/, '--date-order', 'ymd');
   await refused(excluded('15/1/2571'), /Buddhist/);
-  await imported(excluded('88. 1. 15.'), '--date-order', 'ymd');
-  assert.equal((await get('p0')).until, '2088-01-16T00:00:00.000Z');
+  await imported(excluded('88. 1. 15.').replace('p0', 'korean'), '--date-order', 'ymd');
+  assert.equal((await get('korean')).until, '2088-01-16T00:00:00.000Z');
 });
 
 test('two-digit years that end the date need no option where the file shows it', async () => {
@@ -98,8 +98,8 @@ test('a total row never becomes a player', async () => {
 
 test('a footer or subtotals do not hide a total row', async () => {
   const krw = ['--currency', 'KRW'];
-  await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 4: .*--last-row/, ...krw);
-  await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27', /line 5 .*remove any footer/, ...krw, '--last-row', 'total');
+  await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27\n', /line 4: .*--last-row/, ...krw);
+  await refused('player,balance\na,5\nb,7\n누계,12\n출력일 2026-12-27\n', /line 5 .*remove any footer/, ...krw, '--last-row', 'total');
   await refused('player,balance\nc,3\nSüd,3\na,5\nb,7\nNord,12\nEndsumme,15', /line 7: .*--last-row/, ...krw);
   const groups = 'player,balance\na,5\nb,7\nNord,12\nc,3\nSüd,3\nEndsumme,15';
   await refused(groups, /line 7: .*remove such rows/, ...krw);
@@ -108,7 +108,7 @@ test('a footer or subtotals do not hide a total row', async () => {
   assert.deepEqual(await totals(groups, ...krw, '--last-row', 'player'), ['45']);
 });
 
-const eur = (...rows) => [`player,balance,email\n${rows.join('\n')}`, '--currency', 'EUR'];
+const eur = (...rows) => [`player,balance,email\n${rows.join('\n')}\n`, '--currency', 'EUR', '--ignore', 'email'];
 
 test('a total is refused wherever it stands, if it is a little off, and with its count', async () => {
   const cases = [
@@ -164,9 +164,8 @@ test('--last-row total skips the totals and no player', async () => {
 test('two columns that could fill one field need --map if they differ', async () => {
   const wallets = 'id,user_id,currency,balance,excluded_until\n901,902,USD,5,permanent\n902,901,USD,7,';
   await refused(wallets, /line 2, column user_id: '902' differs from '901' in column id.*--map player=COLUMN/);
-  await refused(wallets, /--map player=COLUMN/, '--ignore', 'id');
-  await refused(wallets.replace('user_id', 'Customer ID'), /--map player=COLUMN/);
-  await imported(wallets, '--map', 'player=user_id');
+  await refused(wallets.replace('user_id', 'Customer ID'), /--map 'FIELD=Customer ID'/);
+  await imported(wallets, '--map', 'player=user_id', '--ignore', 'id');
   assert.deepEqual([await balance('902'), (await get('902')).status, await balance('901')], ['5.00', 'self_excluded', '7.00']);
   await refused('Player,Player ID\nx,x\nAnn Lee,77', /line 3, column Player ID.*--map player=COLUMN/);
   await refused('player,currency,balance,amount\nx,USD,,5', /--map balance=COLUMN/);
@@ -184,24 +183,23 @@ test('two columns that could fill one field need --map if they differ', async ()
   }
 });
 
-test('an id in a legacy encoding is refused, and the message shows how to read it', async () => {
+test('an id in a legacy encoding is refused until --encoding names it', async () => {
   const file = (id, encoding, note = '') => encode(`player,currency,balance,name\n${id},KRW,5,${note}`, encoding);
-  for (const [id, encoding] of [['왕king77', 'cp949'], ['홍king', 'cp949'], ['山king', 'cp932'], ['王king', 'gbk'],
-    ['Łukasz', 'cp1250'], ['Yılmaz', 'cp1254'], ['Иван7', 'cp1251'], ['Čech', 'cp1250'], ['ÄÖÜ_player', 'cp1252']]) {
-    await refused(file(id, encoding), new RegExp(`line 2, column player.*--encoding.*${encoding} reads '${id.replace(/^[A-Z]/, '')}'`));
+  for (const [id, encoding] of [['왕king77', 'cp949'], ['山king', 'cp932'], ['王king', 'gbk'],
+    ['Łukasz', 'cp1250'], ['Yılmaz', 'cp1254'], ['Иван7', 'cp1251'], ['Čech', 'cp1250'], ['ÄÖÜ_player', 'cp1252'],
+    ['Dębski', 'cp1250'], ['conceição', 'cp1252']]) {
+    await refused(file(id, encoding), /line 2 is not valid UTF-8.*--encoding/);
     assert.equal((await imported(file(id, encoding), '--encoding', encoding)).created, 1);
     assert.equal(await balance(id), '5');
   }
   // The first is valid UTF-8 by chance, so only the names give it away.
-  await refused(Buffer.concat([file('창king', 'cp949', '김철수'), encode('\nb,KRW,1,이영희', 'cp949')]), /cp949 reads '김철수'/);
-  await imported(file('conceição', 'cp1252', '“é” ½'));
-  assert.equal(await balance('conceição'), '5');
+  await refused(Buffer.concat([file('창king', 'cp949', '김철수'), encode('\nb,KRW,1,이영희', 'cp949')]), /line 2 .*--encoding/, '--ignore', 'name');
 });
 
 test('a header in a legacy encoding is named as such', async () => {
   const file = encode('아이디,잔액\nh1,5', 'cp949');
   const flags = ['--map', 'player=아이디', '--map', 'balance=잔액', '--currency', 'KRW'];
-  const message = /header in line 1 is not UTF-8.*--encoding\): cp949 reads '아이디'/;
+  const message = /line 1 is not valid UTF-8.*--encoding/;
   await refused(file, message, ...flags);
   assert.deepEqual(await totals(file, ...flags, '--encoding', 'cp949'), ['5']);
   assert.match((await upload(cluster, { provider: 'demo' }, file)).body.detail, message);
@@ -251,7 +249,7 @@ test("an amount is read with its currency's sign, and refused with another's", a
   for (const encoding of ['cp949', 'cp932']) {
     assert.deepEqual(await totals(file('\\1,250,000'), '--encoding', encoding), ['1250000']);
   }
-  await refused(encode(file('1,250,000원'), 'cp949'), /cp949 reads '원'/);
+  await refused(encode(file('1,250,000원'), 'cp949'), /line 2 .*--encoding/);
 });
 
 let sets = 0;
@@ -272,10 +270,14 @@ test('weights: percent signs, fractions and rival columns', async () => {
   assert.deepEqual(await rules(file(1, 0), '--unit', 'percent'), ['g0=1', 'g1=0']);
   assert.deepEqual(await rules(file(1, '0,1', '5%'), '--unit', 'fraction'), ['g0=100', 'g1=10', 'g2=5']);
   assert.deepEqual(await rules(file(1, 100)), ['g0=1', 'g1=100']);
+  assert.deepEqual(await rules(file('1.00E+02', '1,00E+01', '1.00E+00', '0.00E+00')), ['g0=100', 'g1=10', 'g2=1', 'g3=0']);
+  assert.match((await weights(file('1.00E+00', '0.00'))).stderr, /all 0 or 1; set --unit/);
+  assert.match((await weights(`${file(10, 25)}\nTotal;;35`)).stderr, /line 4.*could be a total/);
+  for (const wrong of ['1.25E+01', '1.01E+02', '10 kr', '-5']) assert.match((await weights(file(wrong))).stderr, /is not a whole percentage/);
 
   const rivals = 'provider,game,game_id,percent\ndemo,Book of Dice,dice,10';
   assert.match((await weights(rivals)).stderr, /line 2, column game_id.*--map game=COLUMN/);
-  assert.deepEqual(await rules(rivals, '--map', 'game=game_id'), ['dice=10']);
+  assert.deepEqual(await rules(rivals, '--map', 'game=game_id', '--ignore', 'game'), ['dice=10']);
   assert.deepEqual(await rules(rivals.replace('Book of Dice', 'dice')), ['dice=10']);
 });
 
@@ -294,7 +296,7 @@ test("a statement's dates and types follow the same rules", async () => {
   assert.equal(await start(korean, { date_order: 'ymd' }), '2026-03-15T00:00:00.000Z');
   assert.equal(await start('id,amount,time\nb,1,24.03.26\nc,1,19.03.26', { date_order: 'dmy' }), '2026-03-19T00:00:00.000Z');
   const types = await upload(cluster, { ...demo, types: '베팅:bet,*:skip' }, encode('id,type,amount\nb,베팅,1', 'cp949'));
-  assert.match(types.body.detail, /cp949 reads '베팅'/);
+  assert.match(types.body.detail, /line 2 .*--encoding/);
 });
 
 test("a statement's period decides neither the order of a date nor a two-digit year", async () => {

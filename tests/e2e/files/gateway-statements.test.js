@@ -249,3 +249,51 @@ test("Adyen's external report is read, and another merchant account's rows are n
   const missing = await compare([header, ...rows(adyen.merchantId), `${adyen.merchantId},P4,al:1,Settled,EUR,,5.00`], { gateway: 'external' });
   assert.deepEqual(brief(missing), ['missing_in_ledger P4']);
 });
+
+test('a statement without a row of this merchant has compared nothing', async () => {
+  await new Adyen(cluster, 'idle').create();
+  const rows = [`Merchant Account,${ADYEN}`, 'ShopECOM,P2,al:8,Settled,EUR,,500.00'];
+  const { agrees: agreed, note } = await compare(rows, { gateway: 'idle' });
+  assert.deepEqual([agreed, /^Nothing was compared/.test(note)], [false, true]);
+  for (const flags of [[], ['--format', 'csv']]) {
+    const { code, stdout } = await cluster.ctl('reconcile', cluster.write('s.csv', rows.join('\n')), '--gateway', 'idle', ...flags);
+    assert.deepEqual([code, /Nothing was compared/.test(stdout)], [1, true]);
+  }
+});
+
+test("Adyen's instalments are added up, and a row that is listed twice is not", async () => {
+  const file = (...rows) => [`${ADYEN},Batch Number`, ...rows.map(([type, amount, batch]) => `pi_1,al:1,${type},EUR,,${amount},${batch}`)];
+  const instalment = ['SettledInstallment', 20, 1];
+  assert.equal((await agrees(file(instalment, instalment, instalment))).agrees, true);
+  assert.equal((await agrees(file(['Settled', 20, 1], ['Settled', 20, 2], ['Settled', 20, 3]))).agrees, true);
+  const short = await compare(file(instalment, instalment));
+  assert.deepEqual([brief(short), short.currencies[0].net_effect], [['mismatched pi_1'], '-20.00000']);
+  assert.deepEqual(brief(await compare(file(['Settled', 60, 1], ['Settled', 60, 2]))), ['duplicated pi_1']);
+  assert.deepEqual(brief(await compare(file(['Settled', 30, 1], ['Settled', 30, 1]))), ['mismatched pi_1', 'duplicated pi_1']);
+});
+
+test("a payment counts in the period of its first instalment, and a refund's instalments are added up", async () => {
+  const adyen = await new Adyen(cluster, 'parts').create();
+  for (const each of [payment('I1', 'al', 60_00), event('REFUND', 'R7', 'I1', 30_00)]) assert.equal(await adyen.deliver(each), 200);
+  const day = (n) => new Date(Date.now() + n * 86_400_000).toISOString();
+  const rows = [`${ADYEN},Modification Reference,Creation Date`, ...[30, 0, 60].flatMap((n) =>
+    [`I1,al:1,SettledInstallment,EUR,,20,I1,${day(n)}`, `I1,al:1,RefundedInstallment,EUR,10,,R7,${day(n)}`])];
+  for (const [from, to, matched] of [[-1, 10, 2], [10, 40, 0]]) {
+    const result = await compare(rows, { gateway: 'parts', from: day(from), to: day(to) });
+    assert.deepEqual([result.agrees, result.summary.matched], [true, matched]);
+  }
+});
+
+test('a profile knows the columns of its report, and no others', async () => {
+  const further = {
+    [`${ADYEN}\n${SETTLED}`]: 'Company Account,Merchant Account,Payment Method,Exchange Rate,Net Currency,Net Debit (NC),Net Credit (NC),' +
+      'Commission (NC),Markup (NC),Scheme Fees (NC),Interchange (NC),Payment Method Variant,Modification Merchant Reference,Batch Number,Reserved4',
+    [`${STRIPE}\n${PAID}`]: 'balance_transaction_id,available_on,available_on_utc,fee,net,source_id,automatic_payout_id,' +
+      'automatic_payout_effective_at,customer_facing_amount,customer_email,card_brand,payment_metadata[player]',
+  };
+  for (const [table, columns] of Object.entries(further)) {
+    const [header, row] = table.split('\n');
+    const result = await agrees([`${header},${columns},Outcome`, `${row},${columns.replace(/[^,]+/g, 'x')},Refused`]);
+    assert.deepEqual(result.unread_columns, ['Outcome']);
+  }
+});

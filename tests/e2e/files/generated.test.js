@@ -1,4 +1,4 @@
-// Generated exports with further columns: --strict accepts no file with an unread column.
+// Generated exports with further columns: no reader passes over an unread column.
 // A header means the same in every spelling.
 // SEED and N choose other and more files.
 import assert from 'node:assert/strict';
@@ -11,8 +11,7 @@ const N = Number(process.env.N ?? 40);
 const { int, pick } = seededRandom(process.env.SEED ?? 1);
 const times = (length, make) => Array.from({ length }, (_, i) => make(i));
 
-// Headers and values are drawn independently. The refusals that docs/reference/files.md lists are
-// left out: these headers point to no field, and no value is a currency code.
+// Headers and values are drawn independently.
 const HEADERS = `username,login,nickname,display name,email,referral code,promo code,games played,logins,brand,brand id,batch,
   version,affiliate id,referrer user id,external id,stripe customer id,token,password hash,uuid,country,language,tier,points,
   risk factor,two factor,business unit,bonus multiplier,bets per day,channel,source,site,shard,revision,quarter,sequence,score,
@@ -36,7 +35,7 @@ const VALUES = [
   () => () => int(2),
   () => (i) => `${pick(['ann', 'kim', 'lee'])}${pick(['', '_', '.'])}${i}`,
   () => () => `${int(2 ** 31).toString(16).padStart(8, '0')}-55f1-4c1e-9a55-3e1f0c2d4b6a`,
-  () => () => pick(['gold', 'silver', 'web', 'Ann Lee', '']),
+  () => () => pick(['gold', 'silver', 'web', 'Ann Lee']),
   () => () => pick(['DE', 'SWE', 'en-GB']),
   () => (i) => `2026-03-${10 + (i % 18)}`,
   () => () => `${int(90)}.${10 + int(90)}`,
@@ -115,55 +114,25 @@ const ordinaryHeaders = () => [...new Set(times(1 + int(4), () => pick(HEADERS))
 /** What florinctl made of the file, or its refusal. */
 async function outcome(from, file, ...flags) {
   const { code, stdout, stderr } = await from.ctl(file.command, file.text, ...file.flags, ...flags);
-  return code < 2 ? file.read(JSON.parse(stdout), from) : stderr;
+  return code < 2 ? JSON.parse(stdout).columns_note ?? file.read(JSON.parse(stdout), from) : stderr;
 }
 
-test('--strict lists every unread column, and reads the file once they are ignored', async () => {
-  const odd = ['#', '%', 'a|b', '비고', 'x'.repeat(70), 'holder_id', 'decimals', 'rolled_back', 'segment'];
+test('every unread column is named, and the file is read with the options as printed', async () => {
+  const odd = ['#', '%', 'a|b', "player's", '-x', '비고', 'x'.repeat(70), 'holder_id', 'decimals', 'rolled_back', 'segment'];
+  const printed = (text) => [...text.matchAll(/--ignore '([^']*)'/g)].flatMap((found) => found[1].split('|'));
+  const ignoring = (names) => names.flatMap((name) => ['--ignore', name]);
   for (let n = 0; n < N; n++) {
     const headers = [...ordinaryHeaders(), ...times(int(2), () => pick(odd))];
     const file = generate(pick(Object.keys(KINDS)), headers);
-    const listed = /--ignore COLUMN for: (.*)/.exec(await outcome(current, file, '--strict'))?.[1].split(', ');
-    assert.equal(listed?.length, headers.length, file.text);
-    const ignoring = (names) => ['--strict', ...names.flatMap((name) => ['--ignore', name])];
-    assert.ok((await outcome(current, file, ...ignoring(listed.slice(1)))).includes(`for: ${listed[0]}\n`), file.text);
+    const listed = printed(await outcome(current, file));
+    assert.equal(listed.length, headers.length, file.text);
+    assert.deepEqual(printed(await outcome(current, file, ...ignoring(listed.slice(1)))), [listed[0]], file.text);
     assert.deepEqual(await outcome(current, file, ...ignoring(listed)), file.meaning, file.text);
   }
 });
 
-test('without --strict, a file with an unread column is refused or gets a note that names the option', async () => {
-  const noted = new Set();
-  for (let n = 0; n < N; n++) {
-    const [kind, headers] = [pick(Object.keys(KINDS)), ordinaryHeaders()];
-    const file = generate(kind, headers);
-    const { code, stdout, stderr } = await current.ctl(file.command, file.text, ...file.flags);
-    if (code === 2) continue;
-    const note = /not read: (.*)--strict/.exec(stderr + stdout)?.[1];
-    assert.deepEqual(headers.filter((header) => !note?.includes(header)), [], file.text);
-    noted.add(kind);
-  }
-  assert.equal(noted.size, Object.keys(KINDS).length);
-});
-
 /** A word with or without others around it, in any spelling. */
 const spelt = (before, words, after) => pick(STYLES)([pick(before), pick(words), pick(after)].filter(Boolean).join(' '));
-
-test('a column of outcomes is refused, and a word that only contains such a word is none', async () => {
-  const outcomes = `reason,aborted,win,credit,credited,state,void,voided,failed,paid,won,prize,returned,rolled back,payout,error,
-    cancelled,ok,accepted,winnings,timed out`.split(/,\s*/);
-  const missed = [];
-  const check = async (header, expected) => {
-    const result = await outcome(current, generate('transactions', [header]), '--map', 'id=id', '--amount-scale', 0);
-    if (/may say how a transaction ended/.test(result) !== expected) missed.push(header);
-  };
-  for (let n = 0; n < 2 * N; n++) {
-    await check(spelt(['', '', 'total', 'is', 'net', 'txn', 'player', 'casino'], outcomes, ['', '', 'amount', 'at', 'code', 'eur', '2']), true);
-  }
-  for (const header of ['real estate', 'statement id', 'window', 'facebook']) {
-    for (const style of STYLES) await check(style(header), false);
-  }
-  assert.deepEqual(missed, []);
-});
 
 test('an amount under a header that names a minor unit is refused', async () => {
   const missed = [];
@@ -179,7 +148,7 @@ test('an amount under a header that names a minor unit is refused', async () => 
   assert.deepEqual(missed, []);
 });
 
-test('a UUID in capitals needs an option under --strict, however it is written', async () => {
+test('a UUID in capitals needs an option, however it is written', async () => {
   const hex = (length) => `${times(length - 1, () => pick([...'0123456789ABCDEF'])).join('')}C`;
   const forms = [() => [8, 4, 4, 4, 12].map(hex).join('-'), () => hex(32), () => hex(24)];
   const missed = [];
@@ -187,7 +156,7 @@ test('a UUID in capitals needs an option under --strict, however it is written',
     const [kind, column] = pick([['players', 0], ['transactions', 1]]);
     const { table, ...file } = generate(kind, []);
     table.at(-1)[column] = pick(['#', '#', '{#}', '0x#', 'Bet:#', 'TXID#', '#-2']).replace('#', pick(forms)());
-    const result = await outcome(current, { ...file, text: table.map((row) => row.join()).join('\n') }, '--strict');
+    const result = await outcome(current, { ...file, text: table.map((row) => row.join()).join('\n') });
     if (!/uuid-case/.test(result)) missed.push(table.at(-1)[column]);
   }
   assert.deepEqual(missed, []);

@@ -22,7 +22,7 @@ const evolution = await new Evolution(cluster).create();
 
 const HEADER = 'type,id,player,currency,amount,provider,original,round';
 const run = (what, lines, ...flags) =>
-  cluster.ctl('import', what, cluster.write('in.csv', lines.join('\r\n')), ...flags);
+  cluster.ctl('import', what, cluster.write('in.csv', `${lines.join('\r\n')}\r\n`), ...flags);
 const report = async (name, query = '') =>
   (await cluster.ok('auditor', 'GET', `/v1/reports/${name}?from=2020-01-01&to=2099-01-01${query}`)).rows;
 const numbers = (row, ...names) => names.map((name) => Number(row[name]));
@@ -40,16 +40,13 @@ test('a player file carries debts, time zones and the use of limits', async () =
     'ann,EUR,90,,Asia/Seoul,1000,900',
     'ben,EUR,,30,,,',
   ];
-  assert.match((await run('players', lines)).stderr, /line 2.*needs --usage-at/);
   const maps = ['--map', 'debt=debt', '--map', 'time_zone=time_zone'];
+  assert.match((await run('players', lines, ...maps)).stderr, /line 2.*needs --usage-at/);
   assert.match((await run('players', [lines[0], 'x,EUR,1,1'], ...maps)).stderr, /column debt.*beside a balance/);
   assert.match((await run('players', [lines[0], 'x,EUR,1,,CEST+2'], ...maps)).stderr, /not a time zone/);
-  // Release 0.5.0 imported this file without those two columns.
-  const unmapped = await run('players', [lines[0], 'x,EUR,1,1,CEST+2', 'y,EUR,0,1'], '--dry-run', '--json');
-  assert.match(unmapped.stderr, /--map debt=COLUMN/);
-  assert.deepEqual([unmapped.code, Number(JSON.parse(unmapped.stdout).currencies[0].debt)], [0, 0]);
+  assert.match((await run('players', lines)).stderr, /--map 'debt=debt'.*\n.*--map 'time_zone=time_zone'/);
   for (const created of [2, 0]) {
-    const totals = await imported('players', lines, ...maps, '--usage-at', new Date().toISOString());
+    const totals = await imported('players', lines, ...maps, '--existing', 2 - created, '--usage-at', new Date().toISOString());
     assert.deepEqual([totals.created, ...numbers(totals.currencies[0], 'total', 'debt')], [created, 90, 30]);
   }
   const ann = await cluster.ok('platform', 'GET', '/v1/players/ann');
@@ -124,12 +121,8 @@ test('a file with an error or a doubtful column imports nothing', async () => {
     [[HEADER, good, 'bet,1.23E+17,ann,EUR,1,demo'], /line 3.*has rounded/],
     [[HEADER, good, 'rollback,s,ann,EUR,,demo,9001.0'], /line 3, column original.*formatted as a number/],
     [[HEADER, good, `bet,${'x'.repeat(513)},ann,EUR,1,demo`], /line 3.*over 512 bytes/],
-    [[`${HEADER},external`, `${good},a81f`], /'a81f' could be the id.*--map id=COLUMN/],
-    [[`${HEADER},decimals`, ...Array(5).fill(`${good},2`)], /could be the unit/],
-    ...[['status', 'Failed'], ['rolled_back', 't'], ['isVoided', 1], ['payout', '25.00'], ['WinAmount', '2.50'], ['error', 'NO_FUNDS'],
-      ['cancelled_at', '2026-03-01']].map(([column, value]) =>
-      [[`${HEADER},${column}`, `${good},${value}`], RegExp(`'${column}' may say how.*Leave out the pending and rejected rows.*row of its own`)]),
-    [[`${HEADER},parent`, `${good},`], /column 'parent' would not be imported/],
+    ...[['external', 'a81f'], ['decimals', 2], ['status', 'Failed'], ['payout', '25.00'], ['parent', 'b7']].map(([column, value]) =>
+      [[`${HEADER},${column}`, `${good},${value}`], RegExp(`--ignore '${column}'\\n.*leave out the pending and rejected rows.*row of its own`)]),
     [[HEADER, 'rollback,x,ann,EUR,1,demo,g1', good], /line 2: no earlier row of this player has 'g1'/],
     [[HEADER, 'rollback,x,ann,EUR,0,demo,g1', good], /line 3: 'g1' follows its rollback in line 2/],
     [[HEADER, good, 'rollback,x,ann,EUR,,demo,17'], /line 3: no earlier row .* '17'/],
@@ -151,7 +144,7 @@ test('a file with an error or a doubtful column imports nothing', async () => {
   }
   assert.equal((await cluster.ledger()).length, entries);
   await imported('transactions', [`${HEADER},external,decimals,at`, 'bet,1,ann,EUR,250,demo,,,a81f,2,today'],
-    '--map', 'id=external', '--map', 'unit=decimals', '--ignore', 'at');
+    '--map', 'id=external', '--map', 'unit=decimals', '--ignore', 'at|id');
   const entry = (await cluster.ledger()).at(-1);
   assert.deepEqual([entry.id, Number(entry.amount)], ['a81f', 2.5]);
 });
@@ -159,16 +152,14 @@ test('a file with an error or a doubtful column imports nothing', async () => {
 test('an option decides the case of UUIDs in capitals', async () => {
   const [player, bet, win] = ['A', 'B', 'C'].map((first) => `${first}B8E7C1A-55F1-4C1E-9A55-3E1F0C2D4B6A`);
   const players = ['player,currency,balance', `${player},EUR,115`];
-  assert.match((await run('players', players, '--strict')).stderr, /line 2.*--player-uuid-case/);
-  await imported('players', players, '--strict', '--player-uuid-case', 'keep');
+  assert.match((await run('players', players)).stderr, /line 2.*--player-uuid-case/);
+  await imported('players', players, '--player-uuid-case', 'keep');
   const lines = [HEADER, `bet,bet:${bet},${player},EUR,10,demo`, `win,${win},${player},EUR,25,demo,bet:${bet}`];
   assert.match((await run('transactions', lines, '--dry-run')).stderr, /--player-uuid-case.*\n.*column id.*--uuid-case/);
   const flags = ['--player-uuid-case', 'keep'];
-  for (const [code, ...more] of [[0, '--dry-run'], [2, '--strict']]) {
-    const result = await run('transactions', lines, ...flags, ...more);
-    assert.deepEqual([result.code, /line 2, column id.*--uuid-case/.test(result.stderr)], [code, true]);
-  }
-  await imported('transactions', lines, ...flags, '--strict', '--uuid-case', 'lower');
+  const result = await run('transactions', lines, ...flags);
+  assert.deepEqual([result.code, /line 2, column id.*--uuid-case/.test(result.stderr)], [2, true]);
+  await imported('transactions', lines, ...flags, '--uuid-case', 'lower');
   const retry = { id: win.toLowerCase(), bet: `bet:${bet.toLowerCase()}`, player, currency: 'EUR', amount: '25' };
   const { replayed, balance } = await cluster.ok('provider', 'POST', '/v1/wins', retry);
   assert.deepEqual([replayed, Number(balance)], [true, 115]);
@@ -185,7 +176,7 @@ test('a repeat with the other case of UUIDs books nothing twice', async () => {
       const entries = (await cluster.ledger()).length;
       const { code, stderr } = await run(what, lines, option, second);
       assert.deepEqual([code, RegExp(`line 2.*in the other case.*${option}`).test(stderr)], [2, true], stderr);
-      await imported(what, lines, option, first);
+      await imported(what, lines, option, first, ...(what === 'players' ? ['--existing', 1] : []));
       assert.equal((await cluster.ledger()).length, entries);
     }
   }
@@ -214,7 +205,7 @@ test('rows may share an id where their protocol does', async () => {
   const round = await cluster.ok('platform', 'GET', `/v1/rounds/table?provider=${slots.id}&player=ann`);
   assert.deepEqual(numbers(round, 'bet', 'won'), [3, 0]);
 
-  await imported('transactions', [`${HEADER},reference`, `deposit,17,ann,EUR,1,${stripe.id},,,pi_2`], '--map', 'id=reference');
+  await imported('transactions', [`${HEADER},reference`, `deposit,17,ann,EUR,1,${stripe.id},,,pi_2`], '--map', 'id=reference', '--ignore', 'id');
   assert.equal((await cluster.ledger()).at(-1).id, 'pi_2');
 });
 

@@ -13,7 +13,7 @@ after(() => cluster.stop());
 await cluster.ctlOk('currency', 'add', 'JPY', 0);
 
 const run = (lines, ...flags) =>
-  cluster.ctl('import', 'players', cluster.write('p.csv', lines.join('\r\n')), ...flags);
+  cluster.ctl('import', 'players', cluster.write('p.csv', lines.join('\r\n')), '--ignore', 'Email', ...flags);
 const get = (path) => cluster.ok('platform', 'GET', `/v1/players/${path}`);
 const exists = async (id) =>
   (await cluster.request('platform', 'GET', `/v1/players/${id}`)).status === 200;
@@ -70,16 +70,16 @@ test('repeating credits nothing and loosens nothing', async () => {
   const profile = async (id) => ({ ...(await get(id)), revision: null }); // any applied update raises it
   const state = () => Promise.all([cluster.ledger(), ...['ann', 'ben', 'cat'].map(profile)]);
   const before = await state();
-  const { created, currencies } = await imported(file);
+  const { created, currencies } = await imported(file, '--existing', 5);
   assert.deepEqual([created, currencies[0].imported, currencies[0].already_imported], [
     0,
     '0.00000',
     '1255.50000',
   ]);
-  const changed = await run(['player,currency,balance', 'ben,EUR,21']);
+  const changed = await run(['player,currency,balance', 'ben,EUR,21'], '--existing', 1);
   assert.equal(changed.code, 1);
   assert.match(changed.stderr, /line 2: idempotency_conflict.*correction/);
-  assert.equal((await run(file, '--key', await cluster.addKey('second', 'platform'))).code, 1);
+  assert.equal((await run(file, '--existing', 5, '--key', await cluster.addKey('second', 'platform'))).code, 1);
   assert.deepEqual(await state(), before);
 });
 
@@ -113,7 +113,7 @@ test('a column that looks like a restriction is never dropped silently', async (
   const lines = ['login,exclusion_end', 'gus,2099-01-01'];
   assert.match(
     (await run(lines, '--map', 'player=login')).stderr,
-    /exclusion_end' would not be imported/,
+    /--map 'FIELD=exclusion_end'/,
   );
   await imported(lines, '--map', 'player=login', '--map', 'self_excluded_until=exclusion_end');
   assert.equal((await get('gus')).status, 'self_excluded');
@@ -162,11 +162,29 @@ test('an interrupted import is finished by repeating it', async () => {
   const [progress] = await once(child.stderr, 'data');
   child.kill('SIGKILL');
   assert.match(String(progress), /\[#+-+\] +22% +2000 of 9000 rows/);
-  const [jpy] = (await imported(lines)).currencies;
+  // The request that was under way may still arrive, and then the repeat is told the new number.
+  let repeat = await run(lines, '--json');
+  assert.equal(repeat.code, 1);
+  for (let i = 0; i < 2 && repeat.code === 1; i++) {
+    repeat = await run(lines, '--json', ...repeat.stderr.match(/--existing \d+/)[0].split(' '));
+  }
+  const [jpy] = JSON.parse(repeat.stdout).currencies;
   assert.ok(minor(jpy.already_imported) >= 6000n);
   assert.equal(minor(jpy.imported) + minor(jpy.already_imported), 27000n);
   assert.equal(await position(), before + 9000);
   await cluster.ctlOk('verify');
+});
+
+test('the API applies nothing to an existing player without "existing"', async () => {
+  await cluster.addPlayer('taken', '20');
+  const players = [{ id: 'two', currency: 'EUR', balance: '1' }, { id: 'taken', currency: 'EUR', balance: '5000.50', status: 'blocked' },
+    { id: 'two', currency: 'JPY', balance: '2' }];
+  const { results } = await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+  assert.deepEqual(results.map((r) => r.code), [undefined, 'already_exists', undefined]);
+  assert.match(results[1].detail, /"existing": true/);
+  assert.deepEqual([await balances('taken'), (await get('taken')).status, await balances('two')], [['20.00000'], 'active', ['1.00000', '2']]);
+  await cluster.ok('platform', 'POST', '/v1/imports/players', { players, existing: true });
+  assert.deepEqual([await balances('taken'), await balances('two')], [['5020.50000'], ['1.00000', '2']]);
 });
 
 test('a malformed row fails the whole request', async () => {
@@ -201,7 +219,7 @@ test('a corrected row gets its limit and the terms of its rule set', async () =>
   await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'capped', return_wait_s: 86400, default_limits: [{ ...limit, amount: '1000' }] });
   for (const [id, until, statusBefore] of [['running', '2099-01-01T00:00:00Z', 'self_excluded'], ['past', '2020-01-01T00:00:00Z', 'active']]) {
     const row = { id, status: 'self_excluded', until, rule_set: 'capped' };
-    const post = (...limits) => cluster.ok('platform', 'POST', '/v1/imports/players', { players: [{ ...row, limits }] });
+    const post = (...limits) => cluster.ok('platform', 'POST', '/v1/imports/players', { players: [{ ...row, limits }], existing: true });
     const { results } = await post({ ...limit, amount: '5000' }, { ...limit, currency: 'XYZ', amount: '1' });
     assert.deepEqual([results[0].code, (await get(id)).status], ['unknown_currency', statusBefore]);
     await post({ ...limit, amount: '5000' });

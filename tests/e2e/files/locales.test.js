@@ -68,7 +68,7 @@ function write(random, [locale, codePage, order, label, money], table, currency)
   if (hasTotal) rows.push([label, currency, amount(table.reduce((sum, row) => sum + row.amount, 0))]);
   const quoted = (cell) => (cell.includes(separator) ? `"${cell}"` : cell);
   const text = [['player', 'currency', 'balance', 'excluded_until'], ...rows]
-    .map((row) => row.map(quoted).join(separator)).join('\r\n');
+    .map((row) => `${row.map(quoted).join(separator)}\r\n`).join('');
   const options = ['--encoding', encoding, '--decimal', decimal, '--date-order', order,
     '--last-row', hasTotal ? 'total' : 'player'];
   return { text, file: encode(text, encoding), options };

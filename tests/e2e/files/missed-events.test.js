@@ -176,7 +176,7 @@ test("the exports of Stripe's lists are refused on a Stripe gateway, unless the 
     const { status, body } = await upload(home, { gateway: 'lists' }, file);
     assert.equal(status, 400);
     assert.match(body.detail, /^line 2.*itemized balance report.*--map id=COLUMN\)$/);
-    assert.ok((await reconcile(home, { gateway: 'lists', id_column: 'PaymentIntent ID' }, file)).agrees);
+    assert.ok((await reconcile(home, { gateway: 'lists', id_column: 'PaymentIntent ID', ignore: 'id' }, file)).agrees);
     for (const parameters of [{ gateway: 'lists', id_column: 'id' }, { gateway: 'bank' }]) {
       assert.equal(brief(await reconcile(home, parameters, file))[0], `missing_in_ledger ${id}`);
     }

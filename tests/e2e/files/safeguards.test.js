@@ -38,7 +38,7 @@ async function refused(message, ...file) {
   assert.match(stderr, message);
 }
 
-const ignoring = (...names) => ['--strict', ...names.flatMap((name) => ['--ignore', name])];
+const ignoring = (...names) => names.flatMap((name) => ['--ignore', name]);
 
 test('a placeholder for a missing date lifts no restriction', async () => {
   const file = (cells, column = 'until') => ['players', `player,currency,balance,status,${column}\np,EUR,10.50,${cells}\n`];
@@ -68,18 +68,19 @@ test('a placeholder locks out no player who has such a rule set already, and lif
   await cluster.ok('operator', 'POST', '/v1/rule-sets', { id: 'earlier', return_wait_s: 86400 });
   for (const id of ['free', 'barred']) await cluster.ok('platform', 'POST', '/v1/players', { id, rule_set: 'earlier' });
   await cluster.ctlOk('player', 'status', 'barred', 'self_excluded', '--until', 'never');
-  await cluster.ctlOk('import', 'players', cluster.write('known.csv', 'player,self_excluded_until\nfree,1970-01-01\nbarred,1970-01-01\n'));
+  await cluster.ctlOk('import', 'players', cluster.write('known.csv', 'player,self_excluded_until\nfree,1970-01-01\nbarred,1970-01-01\n'), '--existing', 2);
   const statusOf = async (id) => (await cluster.ok('platform', 'GET', `/v1/players/${id}`)).status;
   assert.deepEqual([await statusOf('free'), await statusOf('barred')], ['active', 'self_excluded']);
 });
 
 test('a subtotal that names its group is refused wherever it stands', async () => {
   const file = (label) => ['players', `brand,player,currency,balance\nnorth,${label},EUR,30.75\nnorth,a1,EUR,10.25\nnorth,a2,EUR,20.50\nsouth,b1,EUR,12.10\n`, '--map', 'segment=brand'];
-  for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total', 'Nord Total :', 'North (Total)', '北\u3000合計']) {
-    for (const flags of [[], ['--strict']]) await refused(/line 2.*--literal-ids/, ...file(label), ...flags);
+  for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total', 'Nord Total :', 'North (Total)', '北\u3000合計',
+    'Total North', 'Total: North', 'Summe\u00a0Nord', 'Grand Total North', 'Subtotal (North)']) {
+    await refused(/line 2.*--literal-ids/, ...file(label));
   }
   assert.equal((await accepted(...file('North Total'), '--literal-ids')).currencies[0].total, '73.60000');
-  for (const player of ['totalwar99', 'Total Fan', 'opossum']) assert.equal((await accepted(...file(player))).players, 4);
+  for (const player of ['totalwar99', 'Totally Ann', 'opossum']) assert.equal((await accepted(...file(player))).players, 4);
 });
 
 test('--last-row total still skips an exact sum whose label ends in a total\'s word', async () => {
@@ -106,19 +107,15 @@ test('a header with too many columns is refused with the limit', async () => {
   }
 });
 
-test('--strict does not read an ignored column; otherwise a warning says that it is read', async () => {
+test('an ignored column is not read', async () => {
   const file = ['players', 'player,currency,amount\np,USD,500.50\n'];
   assert.equal((await accepted(...file, ...ignoring('amount'))).currencies[0].total, '0.00');
-  const released = await accepted(...file, '--ignore', 'amount');
-  assert.equal(released.currencies[0].total, '500.50');
-  assert.match(released.stderr, /read despite --ignore: amount/);
   assert.equal((await accepted('players', 'player,currency,balance,amount\np,USD,1.50,2.50\n', ...ignoring('balance'))).currencies[0].total, '2.50');
   await refused(/no column 'player' that is not ignored/, ...file, ...ignoring('player'));
   await refused(/do not ignore/, 'statement', 'id,currency,amount\nb,USD,1.50\n', ...ignoring('amount'));
-  assert.match((await accepted('statement', 'id,currency,amount\nb,USD,1.50\n', '--ignore', 'amount')).columns_note, /despite --ignore: amount/);
 });
 
-test('--strict drops no restriction and changes no currency', async () => {
+test('--ignore drops no restriction and changes no currency', async () => {
   const lost = /line 2.*would be lost/;
   for (const [column, value, harmless] of [['status', 'blocked', 'Active'], ['excluded_until', '2099-01-01', ''], ['rule_set', 'gb', ''], ['currency', 'USD', 'eur']]) {
     const file = (cell) => ['players', `player,balance,${column}\np,1.50,${cell}\n`, '--currency', 'EUR', ...ignoring(column)];
@@ -136,26 +133,25 @@ test('a credit that a cell calls pending is refused, even if its column is ignor
   const file = (column, value, type = 'deposit') =>
     ['transactions', `type,id,player,currency,amount,provider,${column}\n${type},t,p,EUR,50.00,${type === 'deposit' ? 'bank' : 'demo'},${value}\n`];
   for (const [column, pending, booked] of [['confirmed', 0, 1], ['isPending', 'TRUE', 'FALSE'], ['stage', 'Pending', 'done'], ['seamless_stage', 'PENDING_CONFIRMATION', 'done']]) {
-    for (const flags of [[], ignoring(column)]) {
-      await refused(/line 2.*Leave out the pending and rejected rows/, ...file(column, pending), ...flags);
-      await accepted(...file(column, booked), ...flags);
-    }
+    await refused(/line 2.*Leave out the pending and rejected rows/, ...file(column, pending), ...ignoring(column));
+    await accepted(...file(column, booked), ...ignoring(column));
   }
   await refused(/win is pending/, ...file('status', 'pending', 'win'), ...ignoring('status'));
-  const undone = (stage) => ['transactions', `type,id,player,currency,amount,provider,original,stage\nbet,b,p,EUR,5.50,demo,,done\nrollback,r,p,EUR,5.50,demo,b,${stage}\n`];
+  const undone = (stage) => ['transactions', `type,id,player,currency,amount,provider,original,stage\nbet,b,p,EUR,5.50,demo,,done\nrollback,r,p,EUR,5.50,demo,b,${stage}\n`,
+    ...ignoring('stage')];
   await refused(/rollback is pending/, ...undone('pending'));
   await accepted(...undone('done'));
   await accepted(...file('pending_bets', 1), ...ignoring('pending_bets'));
   await accepted(...file('status', 'pending', 'bet'), ...ignoring('status'));
-  await accepted(...file('email_confirmed', 0));
-  await accepted(...file('kyc', 'pending'));
+  await accepted(...file('email_confirmed', 0), ...ignoring('email_confirmed'));
+  await accepted(...file('kyc', 'pending'), ...ignoring('kyc'));
 });
 
 test('one scale for different minor units gets a warning with an example of each', async () => {
   const file = (code) => ['players', `player,currency,balance_cents\na,EUR,1050\nb,${code},5000\n`, '--map', 'balance=balance_cents'];
   await refused(/different minor units.*--map unit=/, ...file('JPY'));
   for (const code of ['JPY', 'KRW', 'KWD']) {
-    const { stderr } = await accepted(...file(code), '--amount-scale', 2, '--strict');
+    const { stderr } = await accepted(...file(code), '--amount-scale', 2);
     for (const text of ['--map unit=', "line 2: '1050' is read as 10.5 EUR", `line 3: '5000' is read as 50 ${code}`]) assert.ok(stderr.includes(text), stderr);
   }
   assert.equal((await accepted(...file('USD'), '--amount-scale', 2)).stderr, '');
@@ -171,17 +167,16 @@ const TABLES = {
 };
 
 for (const [reader, [[header, first, last], known]] of Object.entries(TABLES)) {
-  test(`--strict refuses a file that ends inside its last row (${reader})`, async () => {
+  test(`a file that ends inside its last row is refused (${reader})`, async () => {
     const cut = last.replace(/31[\d.]+$/, '31');
     await refused(/line 3 .*cut off/, reader, `${header},note\n${first},\n${cut}`, ...ignoring('note'));
-    await accepted(reader, `${header},note\n${first},\n${cut}`);
     for (const rows of [`${first},x\n${cut}\n`, `${first}\n${cut}`, `${first},x\n${cut},`]) await accepted(reader, `${header},note\n${rows}`, ...ignoring('note'));
   });
 
-  test(`under --strict, the cells of an ignored column never change an accepted file (${reader})`, async () => {
+  test(`the cells of an ignored column never change an accepted file (${reader})`, async () => {
     const { int, pick } = seededRandom(process.env.SEED ?? 1);
     const cells = ['', 'Total', 'EUR Total', 'blocked', 'active', 'gb', 'JPY', 'bet', '100', '"1.234,50"', '2024-03-05', '2099-01-01', '- ', '#REF!', 'amount'];
-    const { result: expected } = await read(reader, [header, first, last].join('\n'), '--strict');
+    const { result: expected } = await read(reader, [header, first, last].join('\n'));
     let compared = 0;
     for (let n = 0; n < (process.env.N ?? 40); n++) {
       const [name, place] = [pick(['note', ...known]), pick([0, int(4)])];
@@ -196,17 +191,19 @@ for (const [reader, [[header, first, last], known]] of Object.entries(TABLES)) {
   });
 }
 
-test('--strict still skips totals and footers', async () => {
+test('totals and footers are skipped beside ignored columns', async () => {
   const players = (end) => ['players', `no,player,currency,balance,note\n1,a,USD,1.50,x\n2,b,USD,2.25,x\n${end}`, ...ignoring('no', 'note')];
   for (const total of ['Total,,USD,3.75', ',Total,USD,3.75']) assert.equal((await accepted(...players(total))).players, 2);
-  assert.equal((await accepted('statement', 'id,currency,amount\nb,USD,1.50\n(1 row)', '--strict')).skipped, 1);
+  assert.equal((await accepted('statement', 'id,currency,amount\nb,USD,1.50\n(1 row)')).skipped, 1);
   assert.equal((await accepted('rates', 'currency,2024-03-01,2024-03-02\nUSD,1.08,1.09', ...ignoring('2024-03-02'))).rates.length, 1);
 });
 
-test('under --strict, a name such as Total Fan after an ignored cell is no label', async () => {
+test('a name such as Total Fan after an ignored cell is never skipped as a label', async () => {
   const players = (balance) => ['players', `no,player,currency,balance\n1,a,USD,1.50\n2,Total Fan,USD,${balance}\n3,b,USD,7.25\n`, ...ignoring('no')];
-  for (const balance of ['0.00', '4.10']) assert.equal((await accepted(...players(balance))).players, 3);
-  for (const balance of ['', '1.50']) await refused(/could be a total/, ...players(balance));
+  for (const balance of ['', '1.50', '4.10']) {
+    await refused(/could be a total.*--literal-ids/, ...players(balance));
+    assert.equal((await accepted(...players(balance), '--literal-ids')).players, 3);
+  }
 
   const transactions = (row) => ['transactions', `note,player,type,id,provider,currency,amount\nx,a,bet,t1,demo,USD,1.50\n${row}\n`, ...ignoring('note')];
   for (const start of ['x,Total Fan', 'Total Eclipse,a']) await refused(/line 3.*not a type/, ...transactions(`${start},payout,t2,demo,USD,9.50`));
@@ -228,25 +225,21 @@ test('a freeze, a withdrawal lock or a closure names the step that applies it', 
   const step = /migration.md#carry-over-restrictions/;
   const file = (column, value) => ['players', `player,currency,balance,${column}\nann,EUR,5000.00,${value}\n`];
   for (const column of ['frozen', 'IsFrozen', 'withdrawals_locked', 'payout_blocked', 'can_withdraw', 'closed_at']) {
-    await refused(step, ...file(column, 1), '--strict');
-    assert.match((await read(...file(column, 1))).stderr, step);
+    await refused(step, ...file(column, 1));
     await accepted(...file(column, 1), ...ignoring(column));
   }
-  await refused(/would not be imported; prepare the step .*, and only then use --ignore COLUMN/, ...file('frozen', 1));
   for (const status of ['closed', 'Frozen', 'LOCKED']) await refused(step, ...file('status', status));
-  for (const column of ['blocked', 'clock', 'locked_balance', 'FrozenAmount', 'frozen_funds']) assert.doesNotMatch((await read(...file(column, 1))).stderr, step);
 });
 
-test("a player's id that was formatted as a number is a warning, and under --strict an error", async () => {
-  await refused(/column same_person_as.*formatted as a number/, 'players', 'player,same_person_as\nann,"1,234"\n', '--strict');
+test("a player's id that was formatted as a number is an error", async () => {
+  await refused(/column same_person_as.*formatted as a number/, 'players', 'player,same_person_as\nann,"1,234"\n');
   for (const id of ['100,234', '100.234', '100\u202f234', "100'234", '100234.0']) {
     for (const file of [
       ['players', `player,currency,balance,status,until\n"${id}",EUR,20.25,self_excluded,permanent\n`],
       ['transactions', `type,id,player,currency,amount,provider\nbet,b1,"${id}",EUR,20.25,demo\n`],
     ]) {
-      await refused(/line 2.*formatted as a number.*--literal-ids/, ...file, '--strict');
-      assert.match((await accepted(...file)).stderr, /warning: line 2.*formatted as a number/);
-      assert.doesNotMatch((await accepted(...file, '--strict', '--literal-ids')).stderr, /formatted/);
+      await refused(/line 2.*formatted as a number.*--literal-ids/, ...file);
+      assert.doesNotMatch((await accepted(...file, '--literal-ids')).stderr, /formatted/);
     }
   }
 });

@@ -24,8 +24,6 @@ const forms = {
   'CRLF and a byte order mark': `\ufeff${clean.replaceAll('\n', '\r\n')}`,
   'CR line ends': clean.replaceAll('\n', '\r'),
   'UTF-16 with tabs': Buffer.from(`\ufeff${clean.replaceAll(',', '\t')}`, 'utf16le'),
-  'UTF-16BE without a mark': Buffer.from(clean, 'utf16le').swap16(),
-  'Windows-1252': Buffer.from(clean, 'latin1'),
   'title, empty and total rows': `Report; March, final\n\n${clean},,,,,\nTotal,,,EUR,1235.734,\n,,,,1235.734`,
   subtotals: `${clean},bet Total,,,5,\nEUR Total,,,,5,\nSub-total,,,,5,`,
   'other letter case': clean.replace(
@@ -46,12 +44,24 @@ for (const [name, statement] of Object.entries(forms)) {
   });
 }
 
+test('the encoding is that of the byte order mark, else of the parameter, else UTF-8', async () => {
+  const [marked, western] = [Buffer.from(`\ufeff${clean}`), Buffer.from(clean, 'latin1')];
+  const refusal = async (file, parameters) => (await upload(cluster, { ...demo, ...parameters }, file)).body.detail;
+  for (const [file, encoding] of [[Buffer.from(clean, 'utf16le').swap16(), 'UTF-16BE'], [western, 'cp1252']]) {
+    assert.match(await refusal(file), /line \d is not .*UTF-8.*--encoding/);
+    assert.equal((await reconcile(cluster, { ...demo, encoding }, file)).agrees, true);
+  }
+  assert.equal((await reconcile(cluster, { ...demo, encoding: 'cp1252' }, marked)).agrees, true);
+  assert.match(await refusal(Buffer.concat([marked, western]), { encoding: 'cp1252' }), /line 6 .*byte order mark declares/);
+  assert.match(await refusal(Buffer.concat([Buffer.from(clean), Buffer.from([0xf4, 0x90, 0x80, 0x80, 10])])), /line 4 is not valid UTF-8/);
+});
+
 const errors = [
   ['b1,bet,al,EUR,"1,234"', /line 3, column amount: '1,234'.*--decimal/, { decimal: 'comma' }],
   ['b1,bet,al,EUR,1,03/04/2026', /line 3, column time.*--date-order/, { date_order: 'mdy' }],
   ['1.23E+17,bet,al,EUR,1', /line 3, column id.*--literal-ids/, { literal_ids: true }],
-  ['b1,Misé,al,EUR,1', /line 3, column type: 'Misé'.*--types/, { types: 'Misé:bet' }],
-  ['\xc8\xe2\xe0\xed,bet,al,EUR,1', /line 3, column id.*--encoding/, { encoding: 'cp1251' }],
+  ['b1,Mise,al,EUR,1', /line 3, column type: 'Mise'.*--types/, { types: 'Mise:bet' }],
+  ['\xc8\xe2\xe0\xed,bet,al,EUR,1', /line 3 is not valid UTF-8.*--encoding/, { encoding: 'cp1251' }],
   ['b1,bet,al,EUR,#REF!', /line 3, column amount: '#REF!' is a formula without a result/],
   ['b1,bet,al,EUR,1,234.50,2026-03-31', /line 3 has 7 cells/],
   ['"b1,bet,al,EUR,1\n"b2",bet,al,EUR,1', /line 3: a quoted cell is not closed/],

@@ -61,7 +61,7 @@ test('an id is what its format displays', async () => {
   const ids = { '000123': '000000', P0123: '"P"0000', '00-123': '00\\-000', '00123': '#00000' };
   const rows = Object.values(ids).map((format) => [{ number: '123', format }, '7']);
   await imported(rows);
-  await imported(rows);
+  await imported(rows, {}, '--existing', 4);
   assert.equal((await get('123')).status, 404);
   for (const id in ids) assert.equal(await balance(id), '7.00000');
   const long = await run([[{ number: '1234567890123450', format: '0' }, '7']]);
@@ -100,7 +100,7 @@ test('an amount is its stored value, whatever its format', async () => {
 test('an amount typed as text follows the decimal mark of the other texts', async () => {
   await imported([['t1', '25.000'], ['t2', '1.234,56'], ['t3', { number: 1 }]]);
   await imported([['t4', '25.000'], ['t5', { number: 1.234 }]], {}, '--decimal', 'comma');
-  await imported([['1.250', '1.250']], {}, '--decimal', 'point');
+  await imported([['1.250', '1.250']], {}, '--decimal', 'point', '--literal-ids');
   const balances = await Promise.all(['t1', 't4', 't5', '1.250'].map(balance));
   assert.deepEqual(balances, ['25000.00000', '25000.00000', '1.23400', '1.25000']);
 });
@@ -234,7 +234,7 @@ test('a line break inside an id is refused, and one in a header or an unread cel
   }
   assert.equal((await get('ann%20lee')).status, 404);
   await writeWorkbook(path, [['player\nid', 'balance', 'excluded\nuntil', 'note'], ['wrapped\n', '5', 'permanent', 'two\nlines']]);
-  const { code, stderr } = await importFile();
+  const { code, stderr } = await importFile('--ignore', 'note');
   assert.equal(code, 0, stderr);
   assert.equal((await get('wrapped')).body.status, 'self_excluded');
 });
@@ -242,8 +242,8 @@ test('a line break inside an id is refused, and one in a header or an unread cel
 test('a line break in a date, an amount, a header or the label of a total is a space', async () => {
   const header = [...HEADER, 'staff\nnote'];
   await writeWorkbook(path, [header, ['narrow', '5.00\nEUR', '2031-07-01\n10:00:00Z', 'x'], header, ['Grand\ntotal', '5']]);
-  const { code, stderr } = await importFile();
+  assert.match((await importFile()).stderr, /--ignore 'staff note'/);
+  const { code, stderr } = await importFile('--ignore', 'staff note');
   assert.equal(code, 0, stderr);
-  assert.match(stderr, /not read: staff note/);
   assert.deepEqual([await balance('narrow'), (await get('narrow')).body.until], ['5.00000', '2031-07-01T10:00:00.000Z']);
 });

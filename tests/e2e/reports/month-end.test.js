@@ -164,15 +164,16 @@ test('a segment is set at creation or import, and never changes', async () => {
   assert.deepEqual([await codeOf('test'), await codeOf('malta')], ['already_exists', 'segment_fixed']);
   assert.equal((await home.request('platform', 'PATCH', '/v1/players/qa', { segment: 'x' })).status, 400);
 
-  assert.equal((await load('n1,EUR,test\nn2,EUR,\nqa,EUR,test\n')).code, 0);
+  assert.equal((await load('n1,EUR,test\nn2,EUR,\nqa,EUR,test\n', ['--map', 'segment=Segment', '--existing', 1])).code, 0);
   assert.match((await load('ann,EUR,test\n')).stderr, /line 2: segment_fixed/);
   assert.match((await load('n3,EUR,\nn3,USDT20,test\n')).stderr, /has another segment[^]*nothing was imported/);
   assert.match((await load('n3,EUR,VIP Gold\n')).stderr, /is not a segment/);
 
   // Many files have a marketing segment.
-  const unmapped = await load('n3,EUR,VIP Gold\nn4,EUR,vip\nann,EUR,vip\n', []);
-  assert.equal(unmapped.code, 0, unmapped.stderr);
-  assert.match(unmapped.stderr, /column 'Segment' is not imported.*--map segment=/);
+  const marketing = 'n3,EUR,VIP Gold\nn4,EUR,vip\nann,EUR,vip\n';
+  assert.match((await load(marketing, [])).stderr, /--map 'segment=Segment' or --ignore 'Segment'/);
+  const ignored = await load(marketing, ['--ignore', 'Segment', '--existing', 1]);
+  assert.equal(ignored.code, 0, ignored.stderr);
   const segments = await Promise.all(['n1', 'n2', 'n4', 'ann', 'qa'].map(segmentOf));
   assert.deepEqual(segments, ['test', undefined, undefined, undefined, 'test']);
 });

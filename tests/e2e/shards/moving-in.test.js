@@ -23,7 +23,7 @@ const net = (wallet) => staffOf({ cluster: home }).net(wallet);
 async function moveIn(shard, fields) {
   const player = randomUUID();
   await site.addPlayer(player, shard);
-  const [result] = await post('/v1/imports/players', { players: [{ id: player, currency: 'EUR', ...fields }] });
+  const [result] = await post('/v1/imports/players', { players: [{ id: player, currency: 'EUR', ...fields }], existing: true });
   assert.equal(result.code, undefined);
   return { player, currency: 'EUR', token: 'old-token' };
 }

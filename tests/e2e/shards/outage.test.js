@@ -129,7 +129,7 @@ test('a restored home shard creates no player until its directory is repaired', 
   assert.equal(await balance(s2, 'lost-at-home'), 7);
   await home.ctlOk('shard', 'weight', 'home', 0);
   const players = Array.from({ length: 2000 }, (_, i) => ({ id: `later-${i}` }));
-  const importAll = () => home.ok('platform', 'POST', '/v1/imports/players', { players });
+  const importAll = () => home.ok('platform', 'POST', '/v1/imports/players', { players, existing: true });
   await importAll();
   const stripe = await new Stripe(home).create();
   const payments = Array.from({ length: 9 }, (_, i) => payment(`pi_${i}`, `absent-${i}`, 500));

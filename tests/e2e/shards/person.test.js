@@ -25,7 +25,7 @@ const update = (id, body, who = 'platform') => home.request(who, 'PATCH', pathOf
 const money = (who, route, player, amount, fields) =>
   home.request(who, 'POST', `/v1/${route}`, { id: randomUUID(), player, currency: 'EUR', amount, ...fields });
 const deposit = (player, amount) => money('gateway', 'deposits', player, amount, { gateway: 'bank' });
-const importRows = async (...players) => (await home.ok('platform', 'POST', '/v1/imports/players', { players })).results;
+const importRows = async (...players) => (await home.ok('platform', 'POST', '/v1/imports/players', { players, existing: true })).results;
 const outcome = ({ status, body }) => `${status} ${body.code ?? ''}`.trim();
 const eventsOf = async (player, type) =>
   (await home.ok('platform', 'GET', `/v1/events?${new URLSearchParams({ player, type })}`)).events.map(({ data }) => data);
@@ -187,7 +187,7 @@ test('a file names existing players or earlier rows, and its check refuses other
   for (const { accounts, status } of await Promise.all(each((n) => read(`e${n}`)))) {
     assert.deepEqual([accounts.length, status], [3, 'self_excluded']);
   }
-  const split = await home.ctl('import', 'players', '--json',
+  const split = await home.ctl('import', 'players', '--json', '--existing', 1,
     home.write('split.csv', 'player,currency,balance,same_person_as\nfile-h,EUR,7,file-s\n'));
   assert.match(split.stderr, /line 2: shard_conflict: .*different shards/);
   assert.equal(Number(JSON.parse(split.stdout).currencies[0].imported), 7);

@@ -16,7 +16,7 @@ const MONTHLY = { kind: 'deposit', period: 'month', currency: 'EUR' };
 const read = (id) => home.ok('platform', 'GET', `/v1/players/${id}`);
 const update = (id, body, who = 'platform') => home.ok(who, 'PATCH', `/v1/players/${id}`, body);
 const create = (id, shard, set) => home.ok('platform', 'POST', '/v1/players', { id, shard, rule_set: set });
-const importRows = (...players) => home.request('platform', 'POST', '/v1/imports/players', { players });
+const importRows = (...players) => home.request('platform', 'POST', '/v1/imports/players', { players, existing: true });
 const limits = (player) => player.limits.map((l) => `${l.kind} ${Number(l.amount)} ${l.set_by ?? 'player'}`);
 const deposit = (id, player, amount) =>
   home.request('gateway', 'POST', '/v1/deposits', { id, player, currency: 'EUR', amount, gateway: 'bank' });
@@ -105,7 +105,7 @@ test('an import keeps higher limits and unended exclusions, and stops at an unkn
   assert.deepEqual(limits(cat), ['deposit 5000 player', 'net_deposit 70 player']);
 
   const { status: still, returns_at: returns } = await update('cat', { status: 'active' });
-  await home.ctlOk('import', 'players', home.path('players.csv'));
+  await home.ctlOk('import', 'players', home.path('players.csv'), '--existing', 1);
   assert.deepEqual([still, (await read('cat')).returns_at], ['self_excluded', returns]);
   // The repeated import has two events, one for the status and one for the limits.
   const { events: [, , request] } = await home.ok('platform', 'GET', '/v1/players/cat/timeline');

@@ -279,7 +279,7 @@ test('an import above the allowance gets 403 and changes nothing', async () => {
 
   const player = await newPlayer();
   await agent.post('corrections', correction(player, '50'));
-  const { results } = (await agent.post('imports/players', { players: [{ ...players[0], id: player }] })).body;
+  const { results } = (await agent.post('imports/players', { players: [{ ...players[0], id: player }], existing: true })).body;
   assert.deepEqual([results[0].code, await balance(home, player)], ['allowance_exceeded', 50]);
   assert.deepEqual((await agent.post('imports/players', { players: rows('50') })).body.results, [{ created: true, replayed: false }]);
 });

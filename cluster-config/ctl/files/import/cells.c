@@ -45,8 +45,8 @@ static bool is_formatted_number(struct slice id)
 }
 
 /* A late win that names the bet 9001 would not find the bet 9,001, and the player 9001 would lack
- * the money and the exclusion of the player 9,001. A player's id is only noted, because a site may
- * really have such players. */
+ * the money and the exclusion of the player 9,001. Of the players' ids, only the first is
+ * reported. */
 static int check_formatting(struct player_file *f, int field, struct slice id, struct fault *fault)
 {
     const bool of_player = field < IMPORT_TYPE;
@@ -286,7 +286,7 @@ int player_file_amount(struct player_file *f, int field, const struct import_cur
     note_scaled(f, field, c, *out);
     if (field == IMPORT_BALANCE && c->scale > 0 && *out > 0) {
         f->has_amount = true;
-        f->has_fraction |= csv_has_fraction(player_file_text(f, field), CSV_NO_UNIT);
+        f->has_fraction |= csv_has_fraction(player_file_text(f, field));
     }
     nanos unit = nanos_unit((unsigned)c->scale);
     if (*out < 0) {

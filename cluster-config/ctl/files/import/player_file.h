@@ -56,24 +56,15 @@ enum player_field {
 /* The columns of one kind of file. */
 struct import_form {
     const char *names[IMPORT_FIELDS]; /* as csv_table_find takes them; NULL: no such field */
-    /* A pattern for csv_header_matches. An unread column whose name matches is an error, unless
-     * --ignore names the column. */
-    const char *sensitive;
-    const char *sensitive_remedy; /* optional: what that error advises */
-    /* Optional. Whether a column of this name may say how a transaction ended. */
-    bool (*is_outcome)(struct slice header);
+    const char *unread_advice;        /* as input_advice.text */
     /* Optional. The values by which a column says that a row is not booked yet, or NULL. */
     const char *(*pending_words)(struct slice header);
-    enum player_field id; /* the field that a column named `id` is taken for */
+    enum player_field id; /* the field that has the row's own id */
 };
 
 extern const struct import_form player_form;
 
 #define IMPORT_RESTRICTIONS_STEP "docs/integrating/migration.md#carry-over-restrictions"
-
-/* Whether a header or a status speaks of a freeze, a withdrawal lock or a closure. Those have a
- * file of their own, so a message about them names IMPORT_RESTRICTIONS_STEP. */
-bool player_file_names_restriction(struct slice text);
 
 struct control_total {
     uint64_t rows;
@@ -102,9 +93,7 @@ struct import_currency {
 };
 
 struct player_row {
-    bool is_total; /* a total row, whose status and limits are not read */
-    /* The id reads like a total's label, but a cell before the id has a value. */
-    bool resembles_total;
+    bool is_total;        /* a total row, whose status and limits are not read */
     bool has_placeholder; /* until_ms stands for a missing date, as 1970-01-01 does */
     struct slice player, segment, rule_set, time_zone,
         same_person_as;               /* valid until the next row */
@@ -142,7 +131,6 @@ struct player_file {
     /* For each id of this row that has a UUID in capitals: the spelling that was not chosen. */
     struct slice other_case[IMPORT_FIELDS];
     unsigned case_look_ups;
-    bool has_unread; /* some column is neither read nor ignored */
     /* Whether any balance or transaction's amount so far was above zero, and whether any of those
      * had a fraction. Only currencies with decimal places count. */
     bool has_amount, has_fraction;

@@ -24,20 +24,18 @@ const struct import_form player_form = {
               "balance|opening_balance|amount", "status", "until|status_until",
               "self_excluded_until|excluded_until", "segment", "rule_set", "unit", "time_zone",
               "same_person_as", "debt", EACH_KIND(LIMITS), EACH_KIND(USAGE)},
-    /* Dropping a misspelt column of exclusions, limits or money would harm players. */
-    .sensitive = "limit|exclu|block|frozen|status|until|balance",
+    .unread_advice =
+        "`florinctl help import players` lists the fields. Do not ignore money, limits or "
+        "exclusions. Ignore freezes, withdrawal "
+        "locks and closures only once you have prepared the step " IMPORT_RESTRICTIONS_STEP,
     .id = IMPORT_PLAYER,
 };
 
-bool player_file_names_restriction(struct slice text)
+/* Whether a status is a freeze, a withdrawal lock or a closure, which have a file of their own. */
+static bool names_restriction(struct slice status)
 {
-    if (csv_header_matches(text,
-                           "balance|amount|funds")) { /* the step would not carry money over */
-        return false;
-    }
-    return csv_header_matches(text, "frozen|freeze|(^| )(is|account)?(lock|closed|closure)|"
-                                    "(withdraw|payout|cashout).*(lock|disabled|enabled|allowed)|"
-                                    "(lock|can|allow) ?(withdraw|payout|cashout)");
+    return csv_header_matches(status, "frozen|freeze|(^| )(is|account)?(lock|closed|closure)|"
+                                      "(withdraw|payout|cashout).*(lock|disabled)");
 }
 
 /* Exporters write a missing date as the start of 1970, 1980, 2000 or 2001, in some time zone. */
@@ -94,7 +92,7 @@ static int read_status(struct player_file *f, struct player_row *row, struct fau
     } else if (status.len > 0 && !csv_name_in(status, "active")) {
         return csv_cell_error(t, f->columns[IMPORT_STATUS], fault,
                               "is not a status; expected active, blocked or self_excluded%s",
-                              player_file_names_restriction(status)
+                              names_restriction(status)
                                   ? ". Apply it after the import: see " IMPORT_RESTRICTIONS_STEP
                                   : "");
     }
@@ -146,7 +144,7 @@ static int read_amounts(struct player_file *f, struct player_row *row, struct fa
     return 0;
 }
 
-/* Under --strict, an ignored column is not read even if it has a field's name. Fails if leaving out
+/* An ignored column is not read even if it has a field's name. Fails if leaving out
  * such a column would lose a restriction of this row, or change its currency. */
 static int check_dropped(const struct player_file *f, const struct player_row *row,
                          struct fault *fault)
@@ -256,8 +254,8 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
                     !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
                     (label == column ||
                      (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
-    row->resembles_total = row->is_total && label == column && follows_value(t, column);
-    row->is_total &= !row->resembles_total;
+    /* After another value, the label may be a player's id. player_check.c refuses such a row. */
+    row->is_total &= !(label == column && follows_value(t, column));
     if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
         player_file_currency(f, &row->currency, fault) != 0) {
         return -1;

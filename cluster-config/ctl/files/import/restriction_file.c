@@ -1,30 +1,22 @@
 /* The columns of a file of restrictions, and the validation of one row.
  *
  * Every row counts as a restriction that is in force. An export may also list those that have been
- * lifted, so an unread column that may say so is an error. A column named `id` is not taken for the
- * player, because it may number the restrictions: row 7 would then close the account of player 7.
+ * lifted, so the error about an unread column warns of that. A column named `id` is not taken for
+ * the player, because it may number the restrictions: row 7 would then close the account of
+ * player 7.
  */
 #include "cluster-config/ctl/files/import/restriction_file.h"
 
 #include <ctype.h>
-
-#include "api/files/csv/headers.h"
 
 const char *const restriction_names[RESTRICTIONS] = {"frozen", "withdrawals_locked", "closed"};
 
 const struct import_form restriction_form = {
     .names =
         {"player|player_id|user_id", [IMPORT_SEGMENT] = "segment", [IMPORT_TYPE] = "restriction"},
-    .sensitive =
-        "until|expir|lift|remov|revok|releas|resolv|cancel|delet|reopen|unlock|unfr|"
-        "unb(lock|an|ar)|unsusp|unrestr|thaw|reinstat|restor|resum|rescind|revers|laps|"
-        "(re|de|in) ?activat|terminat|finish|duration|archiv|obsolete|supersed|in ?force|"
-        "active|enabled|disabled|status|valid ?to|^(to|valid|current)$|"
-        "^to ?(date|time|dt|ts|utc)|^is ?(valid|current|over)$|"
-        "(date|time|dt|ts|period|effective|frozen|locked|closed|blocked|restricted) ?to( "
-        "|$)|" CSV_WORD("end(s|ed|ing)?|state|till?|thru|through|stop(ped)?|cleared|void(ed)?"),
-    .sensitive_remedy = "it may say that a restriction is over. Leave out such rows, and only then "
-                        "use --ignore COLUMN",
+    .unread_advice = "FIELD is player, restriction or segment. Every row counts as in force. If a "
+                     "column says that a restriction is over, leave out such rows before you "
+                     "ignore it",
     .id = IMPORT_PLAYER,
 };
 

@@ -8,10 +8,9 @@
  * - A credit is still pending. The gateway's later report of a deposit of 100 would count as a
  *   retry, and the 100 would never be paid.
  *
- * A pending credit is recognized by English words in a column that is not imported, even an ignored
- * one. A file without such a sign passes, so the operator must leave pending and rejected rows out.
- * An unread column that may say how a transaction ended, such as `status` or `payout`, is an error
- * until --ignore names it. --literal-ids accepts an id that looks reformatted. Each row is judged
+ * A pending credit is recognized by English words in an ignored column.
+ * A file without such a sign passes, so the operator must leave pending and rejected rows out.
+ * --literal-ids accepts an id that looks reformatted. Each row is judged
  * alone here; transaction_check.c checks the links between rows. */
 #include "cluster-config/ctl/files/import/transaction_file.h"
 
@@ -19,33 +18,11 @@
 #include <inttypes.h>
 
 #include "api/files/csv/headers.h"
-#include "api/files/csv/unused.h"
 
 enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
 
 const char *const transaction_types[IMPORT_TYPES] = {"bet",    "win",        "rollback", "deposit",
                                                      "refund", "chargeback", "reversal"};
-
-/* Whether a column's name suggests that the column says how a transaction ended. No list of names
- * is complete, which is why --strict refuses every unread column. */
-static bool is_outcome(struct slice header)
-{
-    static const char outcomes[] =
-        "status|result|outcome|roll(ed)? ?back|revers|revert|cancel|refund|settle|charge(d)? ?back|"
-        "dispute|pay ?out|cash(ed)? ?out|timed "
-        "?out|error|reject|declin|succe|abort|annul|storn|fail|winning|" CSV_WORD(
-            "state|reason|void(ed)?|wins?|won|lost|(un)?paid|prize|credit(s|ed)?|return(s|ed)?|"
-            "undo(ne)?|err|ok|"
-            "accepted|approved|denied|refused|applied|committed|processed|completed?|resolved|"
-            "deleted|"
-            "(in)?valid|response|profit|pnl|ggr");
-    static const char harmless[] =
-        "^(potential|possible|max|maximum) ?(win|winnings|pay ?out|returns?|profit)( ?amount)?$|"
-        "^credit ?(card( ?(type|brand|bin|last ?4))?|limit|score)$|url$|^valid ?(from|to|until)$|"
-        "^response ?time( ?ms)?$|^settlement ?currency$|^cash ?out ?(enabled|allowed|available)$";
-
-    return csv_header_matches(header, outcomes) && !csv_header_matches(header, harmless);
-}
 
 #define PENDING                                                                                    \
     "pending|unconfirmed|not confirmed|processing|in progress|initiated|waiting|"                  \
@@ -75,9 +52,13 @@ const struct import_form transaction_form = {
               [IMPORT_UNIT] = "unit", [IMPORT_TYPE] = "type|transaction_type", "id|transaction_id",
               "provider", "gateway", "bet|bet_id", "original|original_id", "reference|ref_id",
               "round|round_id", "game|game_id", "kind", "spins"},
-    /* A bet that has lost its link to its win could be rolled back for money. */
-    .sensitive = "ref|parent|related|original|round|bet|free",
-    .is_outcome = is_outcome,
+    /* If a bet's `payout` of 25 were dropped, the provider's retry of that win would pay 25 again.
+     * If its `status` of `rejected` were dropped, a rollback would return a stake that was never
+     * taken. */
+    .unread_advice = "`florinctl help import transactions` lists the fields. Every row counts as "
+                     "one applied transaction. If a column says how a transaction ended, leave out "
+                     "the pending and rejected rows, and give each win and rollback a row of its "
+                     "own, before you ignore it",
     .pending_words = pending_words,
     .id = IMPORT_ID,
 };

@@ -21,7 +21,7 @@ onEachShard('a held win repays the debt that the rollback of its play has left',
 
 onEachShard('the correction of an earlier day’s win gives no room under a loss limit', async (player) => {
   const limits = [{ kind: 'loss', period: 'day', currency: 'EUR', amount: '50' }];
-  await send('platform', 'imports/players', { players: [{ id: player, currency: 'EUR', balance: '1000', limits }] });
+  await send('platform', 'imports/players', { players: [{ id: player, currency: 'EUR', balance: '1000', limits }], existing: true });
   const win = money(player, '1000', { type: 'win', provider: 'demo', at: new Date(Date.now() - DAY_MS).toISOString() });
   const { results } = await send('platform', 'imports/transactions', { transactions: [win] });
   assert.equal(results[0].code, undefined);

@@ -28,7 +28,7 @@ onEachShard('a copied exclusion needs the request that its brand asks for', asyn
 
 onEachShard('the 17th imported account of an excluded person is excluded', async (player) => {
   const others = Array.from({ length: 16 }, () => ({ id: unique('player'), same_person_as: player }));
-  const { results } = await send('platform', 'imports/players', { players: [{ id: player, status: 'self_excluded' }, ...others] });
+  const { results } = await send('platform', 'imports/players', { existing: true, players: [{ id: player, status: 'self_excluded' }, ...others] });
   assert.deepEqual(results.map(({ code }) => code), [...Array(16).fill(undefined), 'too_many_accounts']);
   assert.equal(outcome(await post('gateway', 'deposits', payment(others[15].id, '10'))), 'self_excluded');
   const { events } = await read(`events?player=${others[15].id}`);

@@ -1,0 +1,67 @@
+/* Finds a table's unread columns; unread.h has the contract. */
+#include "api/files/csv/unread.h"
+
+#include "statemachine/base/utf8.h"
+
+void csv_unread_add_cell(struct csv_unread *u, const struct csv_table *t, int column)
+{
+    const struct slice value = csv_text(t, column);
+
+    if (value.len > 0 && u->lines[column] == 0) {
+        u->n_columns++;
+        u->lines[column] = t->row.line;
+        snprintf(u->examples[column], sizeof u->examples[column], "%.*s",
+                 csv_excerpt(value, CSV_EXAMPLE_MAX), value.base);
+    }
+}
+
+static bool is_open(const struct csv_unread *u, const struct csv_table *t, int column)
+{
+    return !t->used[column] && !t->ignored[column] && u->lines[column] == 0;
+}
+
+void csv_unread_add_row(struct csv_unread *u, const struct csv_table *t)
+{
+    for (int i = 0; i < t->row.n_cells && i < t->header.n_cells; i++) {
+        if (is_open(u, t, i) && t->row.cells[i].len > 0 &&
+            !(csv_total_label(t) == i && csv_ends_in_total(t->row.cells[i]))) {
+            csv_unread_add_cell(u, t, i);
+        }
+    }
+}
+
+int csv_unread_scan(struct csv_unread *u, struct csv_table *t, struct fault *fault)
+{
+    bool has_open = false;
+    int rc;
+
+    for (int i = 0; i < t->header.n_cells; i++) {
+        has_open |= is_open(u, t, i);
+    }
+    if (!has_open) {
+        return 0;
+    }
+    while ((rc = csv_table_next(t, fault)) == 1) {
+        csv_unread_add_row(u, t);
+    }
+    return rc == 0 ? csv_table_rewind(t, fault) : -1;
+}
+
+const char *csv_column_label(const struct csv_table *t, int column,
+                             char label[static CSV_LABEL_MAX + 1])
+{
+    const struct slice name = t->header.cells[column];
+    bool is_usable = name.len <= CSV_LABEL_MAX && utf8_printable(name) &&
+                     strpbrk(name.base, "'|") == NULL && name.base[0] != '-' &&
+                     csv_same_name(name, name);
+
+    for (int i = 0; is_usable && i < t->header.n_cells; i++) {
+        is_usable = i == column || !csv_same_name(name, t->header.cells[i]);
+    }
+    if (is_usable) {
+        snprintf(label, CSV_LABEL_MAX + 1, "%s", name.base);
+    } else {
+        snprintf(label, CSV_LABEL_MAX + 1, "column %d", column + 1);
+    }
+    return label;
+}
