@@ -84,7 +84,7 @@ test('staff find who reached a threshold, and lock their withdrawals', async (t)
   await tab.page.reload();
   await tab.see(/big.*kiri.*180\.00180\.00/, tab.card('Players'));
   await look(tab, 'thresholds');
-  assert.match(readFileSync((await tab.download('CSV')).path, 'utf8'), /^player,.*\r\nbig,.*\r\nkiri,.*\r\n$/);
+  assert.match(readFileSync((await tab.download('CSV')).path, 'utf8'), /^\ufeffplayer,.*\r\nbig,.*\r\nkiri,.*\r\n$/);
 
   await tab.follow('Dormant accounts');
   await tab.see(/big.*Withdrawal50,012.*idle.*2024-02-20.*None12\.00.*Lock withdrawals/, tab.card('Players'));
@@ -169,13 +169,13 @@ test('month end ties out the reports, and shows a difference', async (t) => {
     '49,960.00 49,960.00 Agrees', '0.00 0.00 Agrees', '10.00 10.00 Agrees', '50,292.00 50,292.00 Agrees',
   ]);
   await tab.see(/Stuck rounds1Held wins0/, tab.card('Still open'));
-  await tab.see(/demoNonebank \(gateway\)bank-marchOpen/, tab.card('Reconciliations'));
+  await tab.see(/demoNone.?bank \(gateway\)9 of 31 daysMissing: Mar 10 to Mar 31bank-marchOpenMar 1 to Mar 9/, tab.card('Reconciliations'));
   await look(tab, 'month-end');
   const [file] = await Promise.all([tab.page.waitForEvent('download'),
     tab.button('CSV', tab.main.getByRole('row', { name: 'Journal CSV' })).click()]);
   assert.equal(file.suggestedFilename(), 'journal_2024-03-01_2024-03-31.csv');
   assert.equal(readFileSync(await file.path(), 'utf8'),
-    await cluster.ok('auditor', 'GET', '/v1/reports/journal?from=2024-03-01&to=2024-03-31&exclude_segment=test&format=csv'));
+    `\ufeff${await cluster.ok('auditor', 'GET', '/v1/reports/journal?from=2024-03-01&to=2024-03-31&exclude_segment=test&format=csv')}`);
 
   await tab.page.route(/reports\/payments/, async (route) => {
     const response = await route.fetch();
@@ -326,9 +326,9 @@ test('with rates, the overview, month end and due diligence add up all currencie
   await tab.see(`GBP per EUR–0.8 ${day}`, tab.card('All currencies'));
   await look(tab, 'month-end-total');
   const file = readFileSync((await tab.download('Tie-outs as CSV')).path, 'utf8');
-  for (const line of ['"Parameter","exclude_segment",,"test",,', '"Still open","Pending approvals",,1,,',
-    '"Tie-out","Net payments, and the fall of the gateways’ accounts","GBP",1600.00,1600.00,"Agrees"',
-    '"All currencies","Total GGR","EUR",234.00000,,', `"Rate","1 EUR on ${day}","GBP",0.8,,`]) {
+  for (const line of ['Parameter,exclude_segment,,test,,', 'Still open,Pending approvals,,1,,',
+    'Tie-out,"Net payments, and the fall of the gateways’ accounts",GBP,1600.00,1600.00,Agrees',
+    'All currencies,Total GGR,EUR,234.00000,,', `Rate,1 EUR on ${day},GBP,0.8,,`]) {
     assert.ok(file.includes(`\r\n${line}\r\n`), `${line} is not in ${file}`);
   }
 

@@ -68,9 +68,10 @@ test('times of a zone that the browser lacks are shown in UTC', async (t) => {
     'id,currency,amount\n', { 'content-type': 'text/csv' });
   const tab = await signIn(t, 'auditor');
   await tab.page.evaluate(() => { // a browser whose zone data is older than the node's
-    const format = Date.prototype.toLocaleString;
-    Date.prototype.toLocaleString = function (locale, { timeZone }) {
-      return format.call(this, locale, { timeZone: timeZone.replace('Kyiv', 'Unknown') });
+    Intl.DateTimeFormat = class extends Intl.DateTimeFormat {
+      constructor(locale, options) {
+        super(locale, { ...options, timeZone: options?.timeZone?.replace('Kyiv', 'Unknown') });
+      }
     };
   });
   await tab.open('reconciliation');

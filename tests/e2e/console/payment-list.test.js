@@ -60,7 +60,6 @@ test('a clerk confirms a payout, finds it under “Confirmed today”, and downl
   await anna.see('60.00 EUR', anna.stat('Paid out'));
   assert.deepEqual((await rowsOf(anna).getByRole('cell').allInnerTexts()).slice(1),
     ['Withdrawal confirmation\nPaid', `${id}:confirm`, 'Pia Example\npia', 'bank', 'anna', '60.00 EUR', '–', '60.00']);
-  await anna.see('including test players');
   await anna.look('payments-confirmed');
 
   await anna.follow('All payments');

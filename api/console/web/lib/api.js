@@ -111,7 +111,8 @@ export async function getSome(path, member, query, cursor = 'after') {
 }
 
 /**
- * Saves a response as a file. A plain link could not carry the key.
+ * Saves a response as a file. A plain link could not carry the key. CSV gets the byte order mark,
+ * without which Excel garbles UTF-8.
  * @param {Call} call
  * @param {string} filename
  */
@@ -119,7 +120,8 @@ export async function download(call, filename) {
   const cut = () => {
     throw new ApiError(0, { title: 'The download was interrupted, so no file was saved.' });
   };
-  saveFile(await (await send(call)).blob().catch(cut), filename);
+  const query = { ...call.query, bom: call.query?.format === 'csv' || undefined };
+  saveFile(await (await send({ ...call, query })).blob().catch(cut), filename);
 }
 
 /**

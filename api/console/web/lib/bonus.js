@@ -1,6 +1,6 @@
 // A bonus's terms, and an entry's bonus part, as text.
 /** @import {Balance, Bonus, BonusTerms, Entry, Operation, RoundsTerms} from './types.js' */
-import { formatAmount, formatMoney, isZero, negate } from './amount.js';
+import { formatAmount, formatIn, formatMoney, isZero, negate } from './amount.js';
 import { get, path } from './api.js';
 import { formatDuration } from './text.js';
 
@@ -55,18 +55,18 @@ export function grantFacts({ terms, free_rounds: rounds, bonus_amount: amount = 
 
 /**
  * Such as "6.00 bonus" or "80.00 converted"; empty if the entry has no bonus part.
- * @param {Pick<Entry, 'type' | 'bonus_amount' | 'bonus_converted' | 'bonus_state'>} entry
+ * @param {Pick<Entry, 'type' | 'bonus_amount' | 'bonus_converted' | 'bonus_state' | 'currency'>} entry
  */
-export function bonusPart({ type, bonus_amount: part = '0', bonus_converted: cash = '0', bonus_state: state }) {
+export function bonusPart({ type, bonus_amount: part = '0', bonus_converted: cash = '0', bonus_state: state, currency }) {
   const ownAmount = type.startsWith('bonus_');
   const forfeits = ['withdrawal', 'refund', 'chargeback'].includes(type);
   const lost = ['win', 'settle', 'win_release'].includes(type) && (state === 'forfeited' || state === 'expired');
   return [
     !ownAmount && !isZero(part) &&
-      `${formatAmount(part)} ${lost ? `lost with the ${state} bonus` : `bonus${forfeits ? ' forfeited' : ''}`}`,
+      `${formatIn(part, currency)} ${lost ? `lost with the ${state} bonus` : `bonus${forfeits ? ' forfeited' : ''}`}`,
     !isZero(cash) && (cash.startsWith('-')
-      ? `${formatAmount(negate(cash))} of converted cash taken back`
-      : `${formatAmount(cash)} converted to cash`),
+      ? `${formatIn(negate(cash), currency)} of converted cash taken back`
+      : `${formatIn(cash, currency)} converted to cash`),
   ].filter(Boolean).join(', ');
 }
 

@@ -5,13 +5,13 @@
  * @param {string} text
  */
 function cellOf(text) {
+  if (/^-\d+(\.\d+)?$/.test(text)) return text; // a negative amount must add up
   const safe = /^(['\t]|[ \t]*[-=+@\r\n])/.test(text) ? `'${text}` : text;
   return /[,;\t"\r\n]|^ | $/.test(text) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
 /**
- * Starts with the byte order mark that Excel needs for UTF-8. Every cell counts as text, so a
- * negative amount would get an apostrophe.
+ * Starts with the byte order mark that Excel needs for UTF-8.
  * @param {(string | number | undefined)[][]} rows
  */
 export const csvFile = (rows) =>

@@ -1,6 +1,6 @@
 // What a request does to the player's money, in one sentence. Every screen shows it first.
 /** @import {Effect, Operation, Posted} from './types.js' */
-import { absolute, formatAmount, formatMoney, isZero, negate, sum, toUnits } from './amount.js';
+import { absolute, formatAmount, formatIn, formatMoney, isZero, negate, sum, toUnits } from './amount.js';
 import { plural } from './text.js';
 
 /** @typedef {'present' | 'past'} Tense */
@@ -44,7 +44,7 @@ function changeText(currency, funds, lost, tense) {
   }
   const whole = toUnits(net) > 0n ? `${verb('gives')} the player ${money(net)}` : `${verb('takes')} ${money(net)} from the player`;
   const parts = changed.map(([name, change]) =>
-    `${formatAmount(absolute(change))} ${change.startsWith('-') ? 'less' : 'more'} ${name}`);
+    `${formatIn(absolute(change), currency)} ${change.startsWith('-') ? 'less' : 'more'} ${name}`);
   const isPlainCash = names === '' || names === Object.keys(funds)[0];
   const loss = toUnits(lost) > 0n ? `; the casino ${verb('loses')} ${money(lost)}`
     : `; the casino ${verb('gets')} back ${money(lost)} that it had written off`;

@@ -23,13 +23,33 @@ export const zone = () => localStorage.getItem('florin.zone') ?? 'UTC';
 /** @param {string} name */
 export const setZone = (name) => localStorage.setItem('florin.zone', name);
 
+/** @type {Map<string, Intl.DateTimeFormat>} By zone. Making one for each row would slow a long download down. */
+const timeFormats = new Map();
+
 /**
  * "2026-03-31 18:05:09", which is the Swedish locale's format.
  * @param {string | number} time
  * @param {string} [timeZone]
  */
-export const formatTime = (time, timeZone = zone()) =>
-  new Date(time).toLocaleString('sv-SE', { timeZone });
+export function formatTime(time, timeZone = zone()) {
+  const format = timeFormats.get(timeZone) ??
+    new Intl.DateTimeFormat('sv-SE', { timeZone, dateStyle: 'short', timeStyle: 'medium' });
+  const date = new Date(time);
+  timeFormats.set(timeZone, format);
+  return Number.isNaN(date.getTime()) ? `${date}` : format.format(date);
+}
+
+/**
+ * "2026-03-31T18:05:09.123+02:00", or with a Z where the offset is zero.
+ * @param {string} time
+ * @param {string} timeZone
+ */
+export function timeWithOffset(time, timeZone) {
+  const ms = Date.parse(time);
+  const offsetMs = Date.parse(`${formatTime(ms, timeZone).replace(' ', 'T')}Z`) - (ms - (ms % 1000));
+  const offset = `${offsetMs < 0 ? '-' : '+'}${new Date(Math.abs(offsetMs)).toISOString().slice(11, 16)}`;
+  return new Date(ms + offsetMs).toISOString().replace('Z', offsetMs === 0 ? 'Z' : offset);
+}
 
 /**
  * The zone, or UTC if it is missing or newer than the browser's zone data.

@@ -3,6 +3,7 @@
 /** @import {Dialog} from '../ui/dialog.js' */
 import { RECONCILE_SCOPES, resolveDifferences } from '../actions/reconciliation.js';
 import { div, h } from '../lib/dom.js';
+import { inScreenWords } from '../lib/statement-words.js';
 import { formatCount, label, plural } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
@@ -150,10 +151,14 @@ export function unsavedDifferences(result, kind) {
     const end = Number(cursor) + PAGE_ROWS;
     return { rows: listed.slice(Number(cursor), end), next: end < listed.length ? end : null };
   };
+  const total = kind ? Reflect.get(result.summary, kind) ?? 0 : 0;
+  const unlisted = total > listed.length
+    ? `${formatCount(listed.length)} of the ${formatCount(total)} of this kind are among the first ` +
+      `${formatCount(differences.length)} differences. The others were not searched here. The download has all.`
+    : truncated && !kind && `The first ${formatCount(differences.length)} are listed. The download has all.`;
   return differences.length > 0 && card('Differences', [
-    truncated && h('p', 'note',
-      `The first ${formatCount(differences.length)} are listed. The download has all.`),
-    paged(read, ({ rows }) => differenceTable(result, rows, listed)),
+    unlisted && h('p', 'note', unlisted),
+    (listed.length > 0 || !unlisted) && paged(read, ({ rows }) => differenceTable(result, rows, listed)),
   ], kindSwitcher(result, kind));
 }
 
@@ -170,19 +175,36 @@ function coverage(result, tz) {
 }
 
 /**
+ * A saved result from before 2.0.0 may agree although it has a `columns_note`.
+ * @param {Reconciliation} result
+ * @param {HTMLElement} [remedy] For unread columns.
+ */
+function verdict(result, remedy) {
+  const { agrees, summary, status, note, unread_columns: unread, columns_note: former } = result;
+  const issuer = result.provider ?? result.gateway;
+  const differs = Object.entries(summary).some(([name, count]) => name !== 'matched' && count > 0);
+  return [
+    status === 'resolved' && notice('good', `Every difference from the statement of ${issuer} is resolved.`),
+    status !== 'resolved' && differs && notice('warn', `The statement of ${issuer} differs from the ledger.`),
+    agrees && notice('good', `The statement of ${issuer} agrees with the ledger.`),
+    note && notice('warn', inScreenWords(note)),
+    unread && notice('warn', ['The result is incomplete, because these columns were not compared: ',
+      h('bdi', {}, unread.join(', ')), '.'], remedy),
+    !unread && former && notice('warn', former.replace(/ --strict .*?(?=These columns|$)/g, ' ').replace('despite --ignore', 'although ignored')),
+  ];
+}
+
+/**
  * @param {Reconciliation} result
  * @param {string} tz
  * @param {HTMLElement | false} differences
+ * @param {HTMLElement} [remedy] For unread columns.
  */
-export function reconciliationResult(result, tz, differences) {
-  const { agrees, summary, warning, skipped_categories: skipped = [] } = result;
-  const issuer = result.provider ?? result.gateway;
+export function reconciliationResult(result, tz, differences, remedy) {
+  const { summary, warning, skipped_categories: skipped = [] } = result;
   return [
-    result.status === 'resolved'
-      ? notice('good', `Every difference from the statement of ${issuer} is resolved.`)
-      : notice(agrees ? 'good' : 'warn', result.note ??
-        `The statement of ${issuer} ${agrees ? 'agrees with' : 'differs from'} the ledger.`),
-    warning && notice('warn', warning),
+    ...verdict(result, remedy),
+    warning && notice('warn', inScreenWords(warning)),
     div('card',
       stats(Object.entries(summary).map(([name, count]) => [label(name), formatCount(count)])),
       h('p', 'note', coverage(result, tz))),

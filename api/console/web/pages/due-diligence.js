@@ -23,7 +23,7 @@ import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segm
 import { table } from '../ui/table.js';
 import { card, empty, notice, pageHeader, tabs } from '../ui/widgets.js';
 import { readAccount, statusBadges } from './players.js';
-import { downloadButtons } from './report-views.js';
+import { filteredDownloads } from './report-views.js';
 
 const PAGE_ROWS = 25;
 
@@ -155,6 +155,7 @@ export function dueDiligencePage(params) {
   const list = LISTS[name];
   let typed = params;
   const currentQuery = () => ({ ...list.query(typed), ...segmentQuery(typed) });
+  const downloads = filteredDownloads(name, currentQuery);
 
   /**
    * @param {Params} values
@@ -162,6 +163,7 @@ export function dueDiligencePage(params) {
    */
   function show(values) {
     typed = values;
+    downloads.enable();
     try {
       const query = currentQuery();
       return [segmentNotice(query), card('Players', [
@@ -174,10 +176,10 @@ export function dueDiligencePage(params) {
   }
 
   return load(currencyCodes, (currencies) => [
-    pageHeader('Due diligence', { actions: downloadButtons(name, currentQuery) }),
+    pageHeader('Due diligence', { actions: downloads.buttons }),
     tabs(Object.entries(LISTS).map(([key, { title }]) =>
       ({ text: title, href: href('due-diligence', { list: key }), current: key === name }))),
     foldedFilters([list.fields(params, currencies), rememberedSegmentFields(params),
-      field('Show', select('unchecked', [['', 'All'], ['true', 'Unchecked']], params.unchecked))], show),
+      field('Show', select('unchecked', [['', 'All'], ['true', 'Unchecked']], params.unchecked))], show, false, downloads.disable),
   ]);
 }

@@ -4,6 +4,8 @@
 import { isZero, negate, sum } from '../lib/amount.js';
 import { get, saveFile } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
+import { coveredDays, daysOf, formatDays, spanOf } from '../lib/coverage.js';
+import { csvFile } from '../lib/csv.js';
 import { div, h } from '../lib/dom.js';
 import { READERS, knownKinds } from '../lib/queues.js';
 import { href } from '../lib/router.js';
@@ -15,7 +17,7 @@ import { idLink } from '../ui/links.js';
 import { load, sharedRead } from '../ui/load.js';
 import { MONTH_PATTERN, lastDay, recentMonths } from '../ui/period.js';
 import { readTotal, reportingCurrency, totalCard } from '../ui/rates.js';
-import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
+import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
 import { badge, button, card, clipped, empty, muted, notice, pageHeader } from '../ui/widgets.js';
 import { readMonth, readResults, resultCards } from './month-results.js';
@@ -157,7 +159,7 @@ async function readOpenItems(query) {
     if (!known.includes(kind)) continue;
     const from = OPEN_ITEMS.includes(item) ? '' : query.from;
     const { rows, next } = await report('exceptions', { ...query, from, kind, limit: `${COUNT_UP_TO}` });
-    const address = href('reports', { ...query, from: from || '2000-01-01', name: 'exceptions', kind });
+    const address = href('reports', { ...segmentLink(query), from: from || '2000-01-01', name: 'exceptions', kind });
     items.push({ title, address, count: `${rows.length}${next ? '+' : ''}` });
   }
   return Promise.all([
@@ -172,13 +174,6 @@ const openItems = (query) =>
   load(() => readOpenItems(query), (items) => items.map(({ title, address, count }) =>
     h('a', { class: 'attention', href: address },
       div({}, h('strong', {}, title)), h('span', `badge ${count === '0' ? 'plain' : 'warn'}`, count))));
-
-/**
- * A spreadsheet must not take text for a formula.
- * @param {string} [text]
- */
-const csvCell = (text = '') => (/^-?[\d.]*$/.test(text) ? text
-  : `"${text.replace(/^[-=+@\t\r]/, '\'$&').replaceAll('"', '""')}"`);
 
 /**
  * Everything that the page shows of a month's figures, in one file.
@@ -204,8 +199,7 @@ async function downloadTieOuts(query, currencies) {
       ...total.rates.map(({ date, base, currency, rate }) => ['Rate', `1 ${base} on ${date}`, currency, rate]),
     ] : total ? [['All currencies', total, code]] : []),
   ];
-  const lines = rows.map((row) => `${rows[0].map((_, i) => csvCell(row[i]))}\r\n`);
-  saveFile(new Blob(['\ufeff', ...lines], { type: 'text/csv' }), `tie-outs_${query.from}_${query.to}.csv`);
+  saveFile(csvFile(rows.map((row) => rows[0].map((_, i) => row[i]))), `tie-outs_${query.from}_${query.to}.csv`);
 }
 
 /**
@@ -213,7 +207,7 @@ async function downloadTieOuts(query, currencies) {
  * @param {Params} query
  */
 async function readIssuers({ from, to, tz }) {
-  /** @type {(Reconciliation & {period_end?: string})[]} */
+  /** @type {Reconciliation[]} */
   const saved = [];
   for (let after; after !== null; ) {
     /** @type {{reconciliations: Reconciliation[], next: number | null}} */
@@ -222,8 +216,7 @@ async function readIssuers({ from, to, tz }) {
     after = page.next;
   }
   const [start, end] = [startOfDay(from, tz), endOfDay(to, tz)];
-  const ofMonth = saved.filter(({ period_start: first = '', period_end: last = end }) =>
-    first < end && last > start);
+  const ofMonth = saved.filter((each) => spanOf(each).start < end && spanOf(each).end > start);
   const providers = await report('ggr', { from, to, tz, group_by: 'provider' });
   const gateways = await report('payments', { from, to, tz, group_by: 'gateway' });
   const nameOf = (/** @type {Row} */ row) => row.provider ?? `${row.gateway} (gateway)`;
@@ -232,16 +225,30 @@ async function readIssuers({ from, to, tz }) {
 }
 
 /** @param {Params} query */
-const reconciliations = (query) =>
-  load(() => readIssuers(query), (issuers) => table(issuers, [
+function reconciliations(query) {
+  const days = daysOf(query.from, query.to, query.tz);
+
+  /** @param {Reconciliation[]} saved */
+  function coverage(saved) {
+    const covered = coveredDays(days, saved);
+    if (covered.length === days.length) return h('span', 'badge good', `All ${days.length} days`);
+    return [
+      h('span', 'badge warn', saved.length === 0 ? 'None' : `${covered.length} of ${days.length} days`),
+      covered.length > 0 && div('muted', `Missing: ${formatDays(days.filter((day) => !covered.includes(day)))}`),
+    ];
+  }
+
+  return load(() => readIssuers(query), (issuers) => table(issuers, [
     { title: 'Statement of', cell: ({ name }) => clipped(name) },
+    { title: 'Days covered', class: 'wrap', cell: ({ saved }) => coverage(saved) },
     {
-      title: 'Saved for days of this month',
+      title: 'Saved',
       class: 'wrap',
-      cell: ({ saved }) => (saved.length === 0 ? h('span', 'badge warn', 'None')
-        : saved.map(({ id, status = '' }) => div('row', idLink('reconciliation', id), badge(status)))),
+      cell: ({ saved }) => saved.map((each) => div('row', idLink('reconciliation', each.id), badge(each.status ?? ''),
+        muted(formatDays(coveredDays(days, [each])) || 'Covers no whole day'))),
     },
   ], h('p', 'note', 'No provider or gateway moved money in this month.')));
+}
 
 /** @param {Params} query */
 const downloads = (query) =>
@@ -249,7 +256,7 @@ const downloads = (query) =>
     {
       title: 'Report',
       cell: ([title, name, groups]) =>
-        h('a', { href: href('reports', { ...query, name, group_by: groups }) }, title),
+        h('a', { href: href('reports', { ...segmentLink(query), name, group_by: groups }) }, title),
     },
     {
       title: '',

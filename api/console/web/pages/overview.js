@@ -1,7 +1,7 @@
 // Today's figures, a chart of the last 30 days or of a young ledger's hours, what needs attention, and
 // the newest transactions.
 /** @import {Entry, Params, Report, Row} from '../lib/types.js' */
-import { formatAmount, isZero } from '../lib/amount.js';
+import { formatIn, isZero } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { currencyCodes, listShards } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
@@ -15,7 +15,7 @@ import { entryTable } from '../ui/entries.js';
 import { filtered, shardOptions, switcher } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { totalCard } from '../ui/rates.js';
-import { rememberedSegmentFields, rememberedSegments, segmentNotice, segmentQuery } from '../ui/segments.js';
+import { rememberedSegmentFields, rememberedSegments, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widgets.js';
 import { QUEUES } from './attention.js';
 import { failingRows } from './failing.js';
@@ -67,7 +67,7 @@ function todaysFigures(filter) {
     ],
     ['Deposits today', figure(payments.deposits), plural(payments.deposit_count ?? 0, 'deposit')],
     ['Player liability', figure(liability.closing),
-      isZero(liability.held) ? 'Nothing held' : `${formatAmount(liability.held)} held`],
+      isZero(liability.held) ? 'Nothing held' : `${formatIn(liability.held, filter.currency)} held`],
   ]), 10_000));
 }
 
@@ -134,7 +134,7 @@ function chartCard(filter, shards) {
     ], filter.currency);
   }, 30_000);
   return h('section', { class: 'card', 'aria-label': 'Stakes and GGR' },
-    h('header', {}, heading, h('a', { href: href('reports', filter) }, 'Open report')), chart);
+    h('header', {}, heading, h('a', { href: href('reports', segmentLink(filter)) }, 'Open report')), chart);
 }
 
 /**

@@ -12,7 +12,7 @@ import { reportedAmounts, withStates } from '../lib/payment-rows.js';
 import { PaymentSearch, ROWS_MAX } from '../lib/payment-search.js';
 import { href, refresh } from '../lib/router.js';
 import { formatCount, label, messageOf, plural } from '../lib/text.js';
-import { formatTime, knownZone, today, zone } from '../lib/time.js';
+import { formatTime, knownZone, timeWithOffset, today, zone } from '../lib/time.js';
 import { foldedFilters } from '../ui/folded-filters.js';
 import { field, input, labelled, select } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
@@ -20,6 +20,7 @@ import { idLink, personLink, transactionLink } from '../ui/links.js';
 import { load, skeleton } from '../ui/load.js';
 import { playerCell, withNames } from '../ui/names.js';
 import { periodFields } from '../ui/period.js';
+import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
 import { badge, button, clipped, empty, money, muted, notice, pageHeader, stats, tabs } from '../ui/widgets.js';
 
@@ -40,8 +41,20 @@ const TABS = [{ name: 'all', types: [...new Set(KINDS.flatMap(({ types }) => typ
 const CSV_COLUMNS = ['at', 'type', 'outcome', 'id', 'original', 'player', 'gateway', 'currency', 'requested',
   'paid_in', 'paid_out', 'principal', 'shard', 'seq'];
 
-/** Without dates, the page shows the day on which it is opened. */
-export const CONFIRMED_TODAY = href('payments', { tab: 'withdrawals', type: 'withdrawal_confirm', outcome: 'applied' });
+/** Without dates, the page shows the day on which it is opened. Like the queue, it has every segment. */
+export const CONFIRMED_TODAY =
+  href('payments', { tab: 'withdrawals', type: 'withdrawal_confirm', outcome: 'applied', all_segments: true });
+
+/**
+ * A row of the download, with the time and the amounts that the screen shows.
+ * @param {Payment} payment
+ * @param {string} tz
+ */
+function csvRow(payment, tz) {
+  const { paidIn, paidOut } = reportedAmounts(payment);
+  const shown = { ...payment, at: timeWithOffset(payment.at, tz), paid_in: paidIn, paid_out: paidOut };
+  return CSV_COLUMNS.map((column) => shown[column]);
+}
 
 /** @param {Payment} payment */
 function typeName({ type, undoes, paid_out: paidOut }) {
@@ -190,6 +203,7 @@ function filterFields(params, types, [gateways, currencies]) {
     field('Currency', select('currency', [all, ...currencies], params.currency)),
     field('At least', amount('min_amount')),
     field('At most', amount('max_amount')),
+    rememberedSegmentFields(params),
   ];
 }
 
@@ -203,7 +217,7 @@ function queryOf({ type, min_amount: min, max_amount: max, ...others }, types) {
   if (!others.from) throw new Error('Choose the first day of the period.');
   const [least, most] = [min && parseAmount(min), max && parseAmount(max)];
   if (least && most && toUnits(least) > toUnits(most)) throw new Error('“At least” is more than “At most”.');
-  return { ...others, type: type || types.join(), min_amount: least, max_amount: most };
+  return { ...others, ...segmentQuery(others), type: type || types.join(), min_amount: least, max_amount: most };
 }
 
 /** @param {Params} params */
@@ -217,10 +231,10 @@ export function paymentsPage(params) {
    * @param {Params} values
    * @param {Payment[]} [rows] All of the period.
    */
-  function offerDownload({ from, to }, rows) {
+  function offerDownload({ from, to, tz }, rows) {
     const name = [tab === TABS[0] ? 'payments' : tab.name, from, to].filter(Boolean).join('_');
     const save = button([icon('download'), 'CSV'], () =>
-      rows && saveFile(csvFile([CSV_COLUMNS, ...rows.map((row) => CSV_COLUMNS.map((column) => row[column]))]), `${name}.csv`));
+      rows && saveFile(csvFile([CSV_COLUMNS, ...rows.map((row) => csvRow(row, knownZone(tz)))]), `${name}.csv`));
     save.disabled = !rows;
     if (!rows) save.title = 'Available once the whole period has been searched';
     fill(actions, save);
@@ -232,21 +246,27 @@ export function paymentsPage(params) {
     const own = (current = /** @type {typeof current} */ ({}));
     fill(sections, tabs(TABS.map(({ name }) => ({
       text: name === 'all' ? 'All payments' : label(name),
-      href: href('payments', { tab: name, ...values, type: '' }),
+      href: href('payments', { tab: name, ...segmentLink(values), type: '' }),
       current: name === tab.name,
     }))));
     offerDownload(values);
-    return load(() => get('/payments', { ...queryOf(values, tab.types), limit: SHOWN_ROWS }), (first) => {
+    return [segmentNotice(segmentQuery(values)), load(() => get('/payments', { ...queryOf(values, tab.types), limit: SHOWN_ROWS }), (first) => {
       if (own !== current) return undefined;
       const { search, content } = searchView(queryOf(values, tab.types), first, tab.types, (rows) => offerDownload(values, rows));
       own.search = search;
       return content;
-    });
+    })];
+  }
+
+  function withdrawDownload() {
+    current.search?.stop();
+    current = {};
+    offerDownload({});
   }
 
   return load(() => Promise.all([principalIds('gateway'), currencyCodes()]), (catalogue) => [
-    pageHeader('Payments', { below: 'The payments of all players, including test players.', actions }),
+    pageHeader('Payments', { below: 'Each payment of the period. The totals are those of the payments report.', actions }),
     sections,
-    foldedFilters(filterFields(params, tab.types, catalogue), show),
+    foldedFilters(filterFields(params, tab.types, catalogue), show, false, withdrawDownload),
   ]);
 }

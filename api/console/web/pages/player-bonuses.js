@@ -1,7 +1,7 @@
 // A player's bonuses and their wagering progress.
 /** @import {Bonus, Player, Report} from '../lib/types.js' */
 import { forfeitBonus, grantBonus } from '../actions/bonuses.js';
-import { formatAmount, formatMoney, isZero, sum, toUnits } from '../lib/amount.js';
+import { formatIn, formatMoney, isZero, sum, toUnits } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { termFacts } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
@@ -14,12 +14,12 @@ import { table } from '../ui/table.js';
 import { badge, button, card, clipped, facts, muted, none, notice, time } from '../ui/widgets.js';
 
 /** @param {Bonus} bonus */
-function progress({ wagered, required, wagering }) {
+function progress({ wagered, required, wagering, currency }) {
   if (isZero(required)) return muted(wagering === 0 ? 'None required' : 'No win yet');
   const percent = Math.min(Number((toUnits(wagered) * 100n) / toUnits(required)), 100);
   return div('row',
     h('progress', { max: 100, value: percent, 'aria-label': 'Share wagered', title: `${percent}%` }),
-    h('span', 'money', `${formatAmount(wagered)} of ${formatAmount(required)}`));
+    h('span', 'money', `${formatIn(wagered, currency)} of ${formatIn(required, currency)}`));
 }
 
 /** @param {Bonus} bonus */

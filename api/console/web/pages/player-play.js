@@ -2,7 +2,7 @@
 /** @import {Child} from '../lib/dom.js' */
 /** @import {Entry, Params, Report, Round, Row} from '../lib/types.js' */
 import { canSettle, settleRound } from '../actions/round.js';
-import { formatAmount, negate, parseAmount, sum } from '../lib/amount.js';
+import { formatIn, negate, parseAmount, sum } from '../lib/amount.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
 import { readRound } from '../lib/round.js';
 import { div, h } from '../lib/dom.js';
@@ -33,8 +33,8 @@ const roundTable = (rounds, ifEmpty) =>
     { title: 'Game', cell: (round) => clipped(round.transactions.find(({ game }) => game)?.game) },
     { title: 'Provider', cell: (round) => idLink('provider', round.provider), class: 'wide secondary' },
     { title: 'State', cell: (round) => badge(round.lifecycle ?? round.state) },
-    rounds.some((round) => round.voids) && { title: 'Voided', class: 'wrap', cell: ({ voids = [] }) =>
-      voids.map(({ amount, reason }) => div('alarming', `${formatAmount(amount)}: `, h('bdi', {}, reason))) },
+    rounds.some((round) => round.voids) && { title: 'Voided', class: 'wrap', cell: ({ voids = [], currency }) =>
+      voids.map(({ amount, reason }) => div('alarming', `${formatIn(amount, currency)}: `, h('bdi', {}, reason))) },
     { title: 'Staked', amount: (round) => round.bet },
     { title: 'Won', amount: (round) => round.won, currency: (round) => round.currency, tone: () => 'credit' },
     can('support') && { title: '', class: 'actions', cell: (round) =>

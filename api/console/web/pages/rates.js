@@ -10,7 +10,7 @@ import { inform, perform } from '../ui/dialog.js';
 import { dateInput, field, filtered, input, select } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { MONTH_PATTERN, lastDay, recentMonths } from '../ui/period.js';
-import { ratePairs, readRates, reportingCurrency } from '../ui/rates.js';
+import { RATE_AGE_DAYS, ratePairs, readRates, reportingCurrency } from '../ui/rates.js';
 import { table } from '../ui/table.js';
 import { button, empty, notice } from '../ui/widgets.js';
 
@@ -21,7 +21,8 @@ async function setRate() {
   day.required = true;
   return perform({
     title: 'Set rate',
-    effect: 'Converted reports use this rate from its day on, until a later one. No balance changes.',
+    effect: `Converted reports use this rate on its day, and on up to ${RATE_AGE_DAYS} further days that have no newer ` +
+      'rate. After that, they need a new one. No balance changes.',
     success: 'Rate set.',
     done: (/** @type {{warnings?: string[]}} */ { warnings }) =>
       warnings && inform('Check the rate', warnings.map((text) => notice('warn', text))),

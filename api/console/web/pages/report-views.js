@@ -21,17 +21,37 @@ const AXES =
   ['kind', 'day', 'month', 'game', 'provider', 'gateway', 'player', 'campaign', 'segment',
     'account', 'currency'];
 
+/** @param {string} term Such as "-wins". */
+const columnIn = (term) => term.replace('-', '');
+
 /**
- * @param {Row[]} rows One for each currency.
- * @param {string[]} names
+ * Such as "GGR = Bets − Wins."
+ * @param {string[]} equation A column, and then its terms.
  */
-export const reportTotals = (rows, names) => rows.length === 1
-  ? stats(names.map((name) =>
-    [label(name), rows[0][name] === null ? 'Unknown' : money(rows[0][name], rows[0].currency)]))
-  : table(rows, [
-    { title: 'Period total', cell: (row) => row.currency },
-    ...names.map((name) => columnOf({ name, type: 'amount' })),
-  ]);
+const equationText = ([name, first, ...others]) => `${label(name)} = ${label(first)}` +
+  `${others.map((term) => ` ${term.startsWith('-') ? '−' : '+'} ${label(columnIn(term))}`).join('')}.`;
+
+/**
+ * Shows each sum after its terms, so that the figures add up as shown. A term that is zero is left out.
+ * @param {Row[]} rows One for each currency.
+ * @param {string[]} always The columns that are shown even if they are zero.
+ * @param {string[][]} sums Each has a column, and then its terms. The first term is among `always`.
+ */
+export function reportTotals(rows, always, sums) {
+  const isShown = (/** @type {string} */ name) => always.includes(name) || rows.some((row) => !isZero(row[name]));
+  const equations = sums.map((equation) => equation.filter((term) => isShown(columnIn(term))));
+  const names = [...new Set([...equations.flatMap(([name, ...terms]) => [...terms.map(columnIn), name]), ...always])];
+  return [
+    rows.length === 1
+      ? stats(names.map((name) =>
+        [label(name), rows[0][name] === null ? 'Unknown' : money(rows[0][name], rows[0].currency)]))
+      : table(rows, [
+        { title: 'Period total', cell: (row) => row.currency },
+        ...names.map((name) => columnOf({ name, type: 'amount' })),
+      ]),
+    h('p', 'note', equations.map(equationText).join(' ')),
+  ];
+}
 
 /**
  * @param {Row[]} rows
@@ -105,7 +125,7 @@ const statementTable = (rows, tz) =>
     {
       title: 'Kind',
       cell: (row) => (row.seq
-        ? [typeLabel(row.kind), ' ', muted(bonusPart({ type: row.kind, bonus_converted: row.converted }))]
+        ? [typeLabel(row.kind), ' ', muted(bonusPart({ type: row.kind, bonus_converted: row.converted, currency: row.currency }))]
         : h('strong', {}, `${label(row.kind)} balance`)),
     },
     { title: 'ID', cell: entryLink },
@@ -171,3 +191,14 @@ export const downloadButtons = (name, currentQuery, { classes, stem = name } = {
       return download({ path: `/reports/${name}`, query: { ...query, format } },
         `${parts.join('_')}.${format}`);
     }, classes));
+
+/**
+ * Download buttons that a filter bar turns off while its values are invalid.
+ * @param {string} name
+ * @param {() => Params} currentQuery
+ */
+export function filteredDownloads(name, currentQuery) {
+  const buttons = downloadButtons(name, currentQuery);
+  const setDisabled = (/** @type {boolean} */ disabled) => () => buttons.forEach((each) => (each.disabled = disabled));
+  return { buttons, enable: setDisabled(false), disable: setDisabled(true) };
+}

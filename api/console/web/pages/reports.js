@@ -9,30 +9,38 @@ import { foldedFilters } from '../ui/folded-filters.js';
 import { field, input, labelled, select } from '../ui/form.js';
 import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
-import { rememberedSegmentFields, segmentNotice, segmentQuery } from '../ui/segments.js';
+import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
-import { downloadButtons, reportChart, reportTable, reportTotals } from './report-views.js';
+import { filteredDownloads, reportChart, reportTable, reportTotals } from './report-views.js';
 
-/** `groups` are values of `group_by`, the default first. `bars` and `totals` name columns. */
+/**
+ * `groups` are values of `group_by`, the default first. `bars` and `totals` name columns. Each of
+ * `sums` has a column and then its terms, as in docs/reference/reports.md.
+ */
 const REPORTS = [
   {
     name: 'ggr',
     groups: ['day', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game',
       'segment', 'month,segment'],
     bars: ['bets', 'ggr'],
-    totals: ['bets', 'wins', 'jackpot_wins', 'ggr', 'bonus_cost', 'ngr', 'written_off'],
+    totals: ['bets', 'wins', 'ggr', 'bonus_cost', 'ngr', 'jackpot_wins', 'written_off'],
+    sums: [['ggr', 'bets', '-wins'], ['ngr', 'ggr', '-promo_wins', '-bonus_cost']],
   },
   {
     name: 'payments',
     groups: ['day', 'month', 'gateway', 'day,gateway', 'month,gateway', 'segment', 'month,segment'],
     bars: ['deposits', 'withdrawals'],
     totals: ['deposits', 'withdrawals', 'net'],
+    sums: [['net', 'deposits', 'unallocated', '-withdrawals', '-refunds', '-chargebacks']],
   },
   {
     name: 'liability',
     groups: ['day', 'month', 'segment', 'month,segment'],
     bars: ['closing'],
     totals: ['opening', 'closing', 'held', 'debt', 'open_stakes', 'pending_withdrawals'],
+    sums: [['closing', 'opening', 'deposits', '-withdrawals', '-refunds', '-chargebacks', '-bets', 'wins', 'promo_wins',
+      'adjustments', 'corrections', 'migrations', 'shortfalls', 'debt_change', 'bonus_bets', '-bonus_wins', 'converted',
+      'exchange_difference']],
   },
   { name: 'players', groups: ['', 'day', 'month', 'segment'], bars: ['bets', 'wins'], limit: 50 },
   {
@@ -40,6 +48,10 @@ const REPORTS = [
     groups: ['campaign', 'day', 'month', 'player', 'month,campaign', 'segment'],
     bars: ['granted', 'converted'],
     totals: ['opening', 'granted', 'converted', 'closing', 'bonus_cost'],
+    sums: [
+      ['closing', 'opening', 'granted', '-bonus_bets', 'bonus_wins', '-converted', '-expired', '-forfeited', '-capped', 'covered'],
+      ['bonus_cost', 'granted', 'covered', '-expired', '-forfeited', '-capped'],
+    ],
   },
   { name: 'statement', limit: 100 },
   {
@@ -87,7 +99,7 @@ function filterFields({ name, groups }, params, currencies) {
  * @param {Definition} report
  * @param {Params} query
  */
-function results({ name, bars, totals, limit = 400 }, query) {
+function results({ name, bars, totals, sums = [], limit = 400 }, query) {
   const path = `/reports/${name}`;
   if (name === 'statement' && !query.player) {
     return div('card', empty('Enter a player’s ID', 'The statement lists that player’s entries.', 'player'));
@@ -98,7 +110,7 @@ function results({ name, bars, totals, limit = 400 }, query) {
     }
     return [
       totals && div('card', load(() => get(path, { ...query, group_by: 'currency', limit }),
-        ({ rows }) => reportTotals(rows, totals))),
+        ({ rows }) => reportTotals(rows, totals, sums))),
       bars && reportChart(page, bars, partial),
       card('Figures', reportTable(page, query.tz), name === 'statement' &&
         h('a', { href: href('statement', { id: query.player, from: query.from, to: query.to }) },
@@ -111,14 +123,17 @@ function results({ name, bars, totals, limit = 400 }, query) {
 export function reportsPage(params) {
   const report = REPORTS.find(({ name }) => name === params.name) ?? REPORTS[0];
   const sections = div('slot');
+  const downloads = filteredDownloads(report.name, downloadQuery);
   let query = params;
 
   /** @param {Params} values */
   function show(values) {
-    const { from, to, tz, currency, segment, exclude_segment } = { ...params, ...values };
+    const shown = 'segment' in values ? segmentLink(values) : values;
+    const { from, to, tz, currency, segment, exclude_segment, all_segments } = { ...params, ...shown };
+    downloads.enable();
     fill(sections, tabs(REPORTS.map(({ name }) => ({
       text: label(name),
-      href: href('reports', { name, from, to, tz, currency, segment, exclude_segment }),
+      href: href('reports', { name, from, to, tz, currency, segment, exclude_segment, all_segments }),
       current: name === report.name,
     }))));
     query = { ...values, ...segmentQuery(values) };
@@ -132,8 +147,9 @@ export function reportsPage(params) {
   }
 
   return load(currencyCodes, (currencies) => [
-    pageHeader('Reports', { actions: downloadButtons(report.name, downloadQuery) }),
+    pageHeader('Reports', { actions: downloads.buttons }),
     sections,
-    foldedFilters(filterFields(report, params, currencies), show, report.name === 'statement' && !params.player),
+    foldedFilters(filterFields(report, params, currencies), show, report.name === 'statement' && !params.player,
+      downloads.disable),
   ]);
 }

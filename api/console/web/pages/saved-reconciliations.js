@@ -55,7 +55,7 @@ function differencesCard(saved, { id, status, kind }) {
     get(path`/reconciliations/${id}`, { status, kind, after, limit: PAGE_ROWS });
   return card('Differences', [
     truncated && h('p', 'note', `Only the first ${formatCount(open + resolved)} were saved. ` +
-      'Reconcile shorter periods to cover the others.'),
+      'A filter searches only those. Reconcile shorter periods to cover the others.'),
     paged(read, (/** @type {Reconciliation} */ page) => {
       const { differences = [] } = page;
       const pending = differences.filter((difference) => !difference.resolved_by);

@@ -13,7 +13,7 @@ import { load } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
 import { table } from '../ui/table.js';
 import { aligned, button, card, empty, facts, muted, notice, pageHeader } from '../ui/widgets.js';
-import { downloadButtons } from './report-views.js';
+import { filteredDownloads } from './report-views.js';
 
 const ROWS_MAX = 10_000;
 
@@ -197,17 +197,19 @@ export const statementPage = (params) =>
     /** @type {Params} */
     let query = {};
     const entries = h('a', {}, 'Ledger entries');
+    const downloads = filteredDownloads('statement', () => query);
     return [
       div('screen-only', pageHeader('Statement', {
         above: playerLink(player.id),
-        actions: [entries, downloadButtons('statement', () => query),
+        actions: [entries, downloads.buttons,
           button('Print or save as PDF', () => print(), 'primary')],
       })),
       foldedFilters(periodFields({ ...params, tz: params.tz ?? zoneOf(player) }), (period) => {
         query = { ...period, player: player.id, lines: 'true' };
+        downloads.enable();
         entries.href = href('reports', { name: 'statement', ...period, player: player.id });
         return load(() => get('/reports/statement', { ...query, limit: ROWS_MAX }),
           (report) => statement(player.id, report));
-      }),
+      }, false, downloads.disable),
     ];
   });

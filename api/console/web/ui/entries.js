@@ -1,7 +1,7 @@
 // Ledger entries as a table or a timeline.
 /** @import {Entry} from '../lib/types.js' */
 import { accountName } from '../lib/accounts.js';
-import { formatAmount, isZero, negate, sum } from '../lib/amount.js';
+import { formatIn, isZero, negate, sum } from '../lib/amount.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
 import { netChange } from '../lib/since.js';
@@ -95,14 +95,14 @@ function nominalPart(entry) {
   const amount = signedAmount(entry) ?? '0';
   const isShown = [netChange(entry), sum([netChange(entry), entry.bonus_change ?? '0'])]
     .some((change) => isZero(sum([amount, negate(change)])));
-  return !isZero(amount) && !isShown && `of ${formatAmount(amount.replace('-', ''))}`;
+  return !isZero(amount) && !isShown && `of ${formatIn(amount.replace('-', ''), entry.currency)}`;
 }
 
 /** @param {Entry} entry */
-function writeOff({ written_off: given, postings = [] }) {
+function writeOff({ written_off: given, postings = [], currency }) {
   const lost = given ?? sum(postings.map(({ debit, credit, amount }) =>
     (debit === 'house:shortfall' ? amount : credit === 'house:shortfall' ? negate(amount) : '0')));
-  return !isZero(lost) && (lost.startsWith('-') ? `${formatAmount(negate(lost))} of a write-off recovered` : `${formatAmount(lost)} written off`);
+  return !isZero(lost) && (lost.startsWith('-') ? `${formatIn(negate(lost), currency)} of a write-off recovered` : `${formatIn(lost, currency)} written off`);
 }
 
 /** @param {Entry} entry */
@@ -117,14 +117,14 @@ function shortfall(entry) {
   const [paid, owed] = [entry.amount, addedDebt(entry)];
   const source = isZero(entry.bonus_amount) ? 'the balance' : 'the balance and the bonus';
   return !isZero(owed) &&
-    div('muted', `${formatAmount(paid)} from ${source}, ${formatAmount(owed)} as debt`);
+    div('muted', `${formatIn(paid, entry.currency)} from ${source}, ${formatIn(owed, entry.currency)} as debt`);
 }
 
 /** @param {Entry} entry */
-const provisionalPart = ({ replaces, restores }) =>
+const provisionalPart = ({ replaces, restores, currency }) =>
   (replaces || restores) && div('muted', replaces
-    ? `${formatAmount(replaces)} of it had been paid by staff, and was not paid again`
-    : `${formatAmount(restores ?? '')} of it had been paid by staff, and stays with the player`);
+    ? `${formatIn(replaces, currency)} of it had been paid by staff, and was not paid again`
+    : `${formatIn(restores ?? '', currency)} of it had been paid by staff, and stays with the player`);
 
 /**
  * @param {Entry} entry
@@ -132,7 +132,7 @@ const provisionalPart = ({ replaces, restores }) =>
  */
 const typeCell = (entry, amount) => [
   typeName(entry), ' ', stateOf(entry) !== 'applied' && entryBadge(stateOf(entry), entry), ' ',
-  muted([amount, entry.replaces && `${formatAmount(entry.replaces)} paid before`, bonusPart(entry), writeOff(entry)]
+  muted([amount, entry.replaces && `${formatIn(entry.replaces, entry.currency)} paid before`, bonusPart(entry), writeOff(entry)]
     .filter(Boolean).join(', ')),
 ];
 
@@ -196,14 +196,14 @@ const proof = (entry) =>
 export const timeline = (entries) =>
   h('ol', 'timeline', entries.map((entry) => {
     const amount = signedAmount(entry);
-    const debt = entry.debt && `, debt ${formatAmount(entry.debt)}`;
+    const debt = entry.debt && `, debt ${formatIn(entry.debt, entry.currency)}`;
     return h('li', toneOf(stateOf(entry)),
       div('row spread',
         div('row', h('strong', {}, typeName(entry)), entryBadge(stateOf(entry), entry)),
         amount && h('strong', amountTone(entry), money(amount, entry.currency))),
       div('row spread muted',
         div('row', time(entry.at), transactionLink(entry.id, entry)),
-        entry.player && h('span', 'money', `Balance ${formatAmount(entry.balance)}`, debt)),
+        entry.player && h('span', 'money', `Balance ${formatIn(entry.balance, entry.currency)}`, debt)),
       entry.bet && div('muted', 'For bet ', h('bdi', {}, entry.bet)),
       shortfall(entry),
       writeOff(entry) && div('muted', writeOff(entry)),

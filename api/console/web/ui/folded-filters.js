@@ -19,9 +19,10 @@ const filtersInUse = (bar) => [...bar.querySelectorAll('.field')].map((field) =>
  * @param {Child} fields
  * @param {(values: Params) => Child} render
  * @param {boolean} [startsOpen] There are no figures until a field is filled in.
+ * @param {() => void} [onInvalid] As for `filtered`.
  */
-export function foldedFilters(fields, render, startsOpen = false) {
-  const [bar, results] = filtered(fields, render);
+export function foldedFilters(fields, render, startsOpen = false, onInvalid = undefined) {
+  const [bar, results] = filtered(fields, render, onInvalid);
   const summary = div('in-use');
   const toggle = button([icon('filter'), 'Filter'], () => show(bar.hidden), 'small');
 

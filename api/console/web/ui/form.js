@@ -118,18 +118,20 @@ export function form(classes, submit, ...children) {
  * A filter bar and its results. The values go into the page's address.
  * @param {Child} fields
  * @param {(values: Params) => Child} render
+ * @param {() => void} [onInvalid] Called in place of `render` while the values are invalid.
  */
-export function filtered(fields, render) {
+export function filtered(fields, render, onInvalid) {
   const results = div('slot');
   const bar = form('filters', () => {}, fields);
   const update = () => {
     remember(valuesOf(bar));
     const values = valuesOf(bar);
     const backwards = values.from && values.to && values.from > values.to;
+    if (backwards) onInvalid?.();
     fill(results, backwards ? empty('The period ends before it starts', 'Check From and To.', 'alert')
       : render(values));
   };
-  bar.addEventListener('change', () => bar.checkValidity() && update());
+  bar.addEventListener('change', () => (bar.checkValidity() ? update() : onInvalid?.()));
   update();
   return [bar, results];
 }

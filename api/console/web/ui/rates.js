@@ -11,7 +11,7 @@ import { table } from './table.js';
 import { card, empty, money, stats } from './widgets.js';
 
 const STORED = 'florin.reporting-currency';
-const RATE_AGE_DAYS = 7;
+export const RATE_AGE_DAYS = 7;
 
 /**
  * @param {string} from

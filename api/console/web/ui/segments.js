@@ -2,6 +2,7 @@
 /** @import {Params, Report} from '../lib/types.js' */
 import { get } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
+import { remember } from '../lib/router.js';
 import { field, input } from './form.js';
 import { notice } from './widgets.js';
 
@@ -82,12 +83,25 @@ export function rememberedSegments(params) {
   return segmentQuery(Object.fromEntries(stored));
 }
 
+/**
+ * A link's parameters, such that no other browser fills in the segments that it remembers.
+ * @param {Params} values
+ * @returns {Params}
+ */
+export const segmentLink = (values) =>
+  ({ ...values, all_segments: Object.values(segmentQuery(values)).some(Boolean) ? '' : 'true' });
+
 /** @param {Params} params */
 export function rememberedSegmentFields(params) {
   const fields = segmentFields(rememberedSegments(params));
   const controls = fields.flatMap((each) => [...each.querySelectorAll('input')]);
-  const store = () => localStorage.setItem(STORED,
-    `${new URLSearchParams(controls.map(({ name, value }) => [name, value]))}`);
-  for (const control of controls) control.addEventListener('change', store);
+  const values = () => Object.fromEntries(controls.map(({ name, value }) => [name, value]));
+  for (const control of controls) {
+    control.addEventListener('change', () => {
+      localStorage.setItem(STORED, `${new URLSearchParams(values())}`);
+      remember(segmentLink(values()));
+    });
+  }
+  remember(segmentLink(values()));
   return fields;
 }

@@ -1,0 +1,230 @@
+// The form in which staff describe a statement: its issuer, period and format, and its columns on a preview.
+/** @import {Job} from '../lib/statement-job.js' */
+/** @import {Params, Preview} from '../lib/types.js' */
+import { ApiError, request } from '../lib/api.js';
+import { div, fill, h } from '../lib/dom.js';
+import { pageSignal, refresh } from '../lib/router.js';
+import { ignoredColumns, isReadable, queryOf, recallLayout } from '../lib/statement-job.js';
+import { inScreenWords, titleOf } from '../lib/statement-words.js';
+import { formatBytes, label, messageOf } from '../lib/text.js';
+import { zones } from '../lib/time.js';
+import { dateInput, field, form, input, labelled, select, valuesOf } from '../ui/form.js';
+import { load } from '../ui/load.js';
+import { table } from '../ui/table.js';
+import { button, card, clipped, muted, notice, pageHeader } from '../ui/widgets.js';
+import { backLink } from './saved-reconciliations.js';
+
+const PREVIEW_BYTES = 2 ** 19;
+
+/** @type {Record<string, string[]>} The fields of each kind of statement. */
+const FIELDS = {
+  transaction: ['id', 'type', 'player', 'currency', 'amount', 'debit', 'credit', 'unit', 'time',
+    'zone'],
+  round: ['round', 'player', 'currency', 'bet', 'win', 'type', 'amount', 'debit', 'credit', 'unit',
+    'time', 'zone'],
+};
+
+const ENCODINGS = [['', 'UTF-8'], ...Object.entries({
+  cp1252: 'Western Europe', cp1250: 'Central Europe', cp1257: 'Baltic', cp1251: 'Cyrillic', cp1253: 'Greek',
+  cp1254: 'Turkish', cp1255: 'Hebrew', cp1256: 'Arabic', cp874: 'Thai', cp1258: 'Vietnamese', cp932: 'Japanese',
+  cp949: 'Korean', gbk: 'Simplified Chinese', big5: 'Traditional Chinese', 'UTF-16LE': 'Unicode',
+}).map(([name, text]) => [name, `${text} (${name})`])];
+
+/** @param {Params} settings */
+function formatOptions(settings) {
+  /** @type {(name: string, ...options: string[][]) => HTMLElement} */
+  const choice = (name, ...options) =>
+    field(titleOf(name), select(name, [['', 'Automatic'], ...options], settings[name]));
+  /** @type {(name: string, placeholder?: string) => HTMLElement} */
+  const typed = (name, placeholder = 'Automatic') =>
+    field(titleOf(name), input(name, { value: settings[name], placeholder }));
+  return h('details', {}, h('summary', {}, 'Format options'), div('fields',
+    choice('profile', ...labelled(['stripe', 'adyen', 'pragmatic'])),
+    choice('decimal', ['point', 'Point: 1,234.50'], ['comma', 'Comma: 1.234,50']),
+    choice('date_order', ['dmy', 'Day first (dmy)'], ['mdy', 'Month first (mdy)'], ['ymd', 'Year first (ymd)']),
+    choice('signed_amounts', ['true', 'Negative charges the player']),
+    choice('reversal_ids', ['own', 'Its own ID'], ['original', 'The original’s ID']),
+    choice('literal_ids', ['true', 'Exactly as written']),
+    choice('file_tz', ...zones().map((name) => [name, name])),
+    typed('types', 'B:bet,W:win'),
+    typed('currency', 'None'),
+    typed('amount_scale', '2 for cents'),
+    typed('ignore', 'First|Second'),
+    typed('separator'),
+    field(titleOf('encoding'), select('encoding', ENCODINGS, settings.encoding)),
+    typed('header_line')));
+}
+
+/**
+ * Without a zone, the server takes the days of the file's own times, as it does for florinctl.
+ * @param {Params} settings
+ * @param {string[][]} issuers
+ */
+const statementFields = (settings, issuers) => div('fields',
+  field('Issued by', select('issuer', [['', 'Choose…'], ...issuers], settings.issuer, { required: true })),
+  field('Compare by', select('by', [['', 'Automatic'], ...labelled(Object.keys(FIELDS))], settings.by)),
+  field('From', dateInput('from', settings.from), 'Default: the file’s first day.'),
+  field('To', dateInput('to', settings.to), 'Default: the file’s last day.'),
+  field(titleOf('tz'), select('tz', [['', 'Automatic'], ...zones()], settings.tz), 'Default: the file’s, or UTC.'));
+
+/**
+ * The columns that are not compared: those that await a decision, and those that are ignored.
+ * @param {Job} job
+ * @param {Preview} preview
+ * @param {(names: string[]) => void} setIgnored Also reads the preview again.
+ */
+function otherColumns(job, { columns, rows, by, mapping, unread_columns: previewed = [] }, setIgnored) {
+  const ignored = ignoredColumns(job);
+  const decided = [...ignored, ...Object.values(job.columns)];
+  const unread = [...new Set([...previewed, ...(job.unread ?? []).filter((name) => !decided.includes(name))])];
+  /** @param {string} name */
+  const valuesIn = (name) =>
+    [...new Set(rows.map(({ cells }) => cells[columns.indexOf(name)]).filter(Boolean))].slice(0, 4).join(', ');
+  /** @param {string} name */
+  function readAs(name) {
+    const free = FIELDS[by].filter((each) => !mapping[each]);
+    const control = select('', [['', 'Read as…'], ...labelled(free)], '', { 'aria-label': `Read ${name} as` });
+    control.addEventListener('change', () => (job.columns[`${control.value}_column`] = name));
+    return control;
+  }
+  return [
+    unread.length > 0 && [
+      notice('warn', 'These columns are not compared, so the result would be incomplete. Ignore a column only if ' +
+        'it cannot say that a row failed or has another amount.',
+      unread.length > 1 && button('Ignore all', () => setIgnored([...ignored, ...unread]), 'small')),
+      table(unread, [
+        { title: 'Column', cell: (name) => clipped(name) },
+        { title: 'First values', cell: (name) => clipped(valuesIn(name)) },
+        { title: '', class: 'actions', cell: (name) =>
+          div('row', readAs(name), button('Ignore', () => setIgnored([...ignored, name]), 'small')) },
+      ]),
+    ],
+    ignored.length > 0 && div('row', muted('Ignored:'), ignored.map((name) =>
+      div('row', h('bdi', {}, name), button('Undo', () => setIgnored(ignored.filter((other) => other !== name)), 'small')))),
+  ];
+}
+
+/**
+ * @param {Job} job
+ * @param {Preview} preview
+ * @param {(names: string[]) => void} setIgnored
+ */
+function columnChoices(job, preview, setIgnored) {
+  const { columns, rows, by, mapping: found, error } = preview;
+  const choices = FIELDS[by].map((name) => {
+    const parameter = `${name}_column`;
+    const control =
+      select('', [['-', 'Not in the file'], ...columns], found[name] || job.columns[parameter]);
+    control.dataset.field = name;
+    control.addEventListener('change', () => (job.columns[parameter] = control.value));
+    return field(`${label(name)} column`, control);
+  });
+  return [
+    div('padded stack', div('fields', choices),
+      muted([by === 'round' && 'Choose Bet and Win, or Type and Amount to add up transactions. ',
+        'Debit and Credit can take the place of Amount. ',
+        'Unit says with 2 or 100 that amounts are in cents.']),
+      error && notice('warn', inScreenWords(error)),
+      otherColumns(job, preview, setIgnored)),
+    table(rows.slice(0, 8), columns.map((title, i) => ({
+      title,
+      class: Object.values(found).includes(title) ? '' : 'blank',
+      cell: (row) => clipped(row.cells[i]),
+    }))),
+  ];
+}
+
+/**
+ * Takes the issuer from the file's name, if that names exactly one.
+ * @param {Job} job
+ * @param {string[][]} issuers
+ */
+function suggestIssuer(job, issuers) {
+  const named = issuers.filter(([value]) => job.file.name.includes(value.split('/')[1]));
+  if (job.settings.issuer !== undefined || named.length !== 1) return;
+  job.settings.issuer = named[0][0];
+  recallLayout(job);
+}
+
+/**
+ * @param {Job} job
+ * @param {string[][]} issuers
+ * @param {{reconcile: () => Promise<void>, askAgain: () => void}} steps `askAgain`: the file has changed on disk.
+ */
+export function statementSetup(job, issuers, { reconcile, askAgain }) {
+  suggestIssuer(job, issuers);
+  const [columns, problem] = [div('slot'), div('slot')];
+  const submit = h('button', 'primary', 'Reconcile');
+  const options = formatOptions(job.settings);
+
+  /** @param {string} message Shows the format option that it names. A missing column is mapped below instead. */
+  function reveal(message) {
+    const titles = [...options.querySelectorAll('label')].map(({ textContent }) => `“${textContent}”`);
+    if (!message.includes('has no column') && titles.some((title) => inScreenWords(message).includes(title))) options.open = true;
+  }
+
+  /** @param {string[]} names */
+  function setIgnored(names) {
+    /** @type {HTMLInputElement} */ (page.elements.namedItem('ignore')).value = names.join('|');
+    update();
+  }
+
+  /** @returns {Promise<Preview | string>} Or why the file has no preview. */
+  async function readPreview() {
+    const body = job.file.slice(0, PREVIEW_BYTES);
+    try {
+      return await request({ method: 'POST', path: '/reconciliations/preview', query: queryOf(job), body, signal: pageSignal() });
+    } catch (error) {
+      if (!await isReadable(job.file)) askAgain();
+      if (error instanceof ApiError && error.status === 400) return error.message;
+      throw error;
+    }
+  }
+
+  function preview() {
+    const focused = document.activeElement?.getAttribute('data-field');
+    job.settings = valuesOf(page);
+    fill(columns, load(readPreview, (found) => {
+      reveal(typeof found === 'string' ? found : found.error ?? '');
+      if (typeof found === 'string') return div('padded', notice('warn', inScreenWords(found)));
+      queueMicrotask(() => [...columns.querySelectorAll('select')]
+        .find((control) => control.dataset.field === focused)?.focus());
+      return columnChoices(job, found, setIgnored);
+    }));
+  }
+
+  function update() {
+    const { issuer } = job.settings;
+    job.result = undefined;
+    job.settings = valuesOf(page);
+    if (job.settings.issuer === issuer) return preview();
+    const before = JSON.stringify(job.recalled ?? { settings: {}, columns: {} });
+    recallLayout(job);
+    return JSON.stringify(job.recalled) === before ? preview() : refresh();
+  }
+
+  async function send() {
+    if (submit.ariaBusy) return;
+    submit.ariaBusy = 'true';
+    fill(problem);
+    try {
+      await reconcile();
+    } catch (error) {
+      reveal(messageOf(error));
+      fill(problem, notice('bad', inScreenWords(messageOf(error))));
+    }
+    submit.ariaBusy = null;
+  }
+
+  const isRecalled = Object.keys({ ...job.recalled?.settings, ...job.recalled?.columns }).length > 0;
+  const page = form('stack', send,
+    pageHeader(job.file.name, { above: backLink(), actions: submit }),
+    problem,
+    card('Statement', div('padded stack', statementFields(job.settings, issuers), options,
+      isRecalled && muted('The columns and format options are those of this issuer’s last statement in this browser.')),
+    muted(formatBytes(job.file.size))),
+    card('Columns', columns, muted('Preview of the first rows')));
+  page.addEventListener('change', update);
+  preview();
+  return page;
+}
