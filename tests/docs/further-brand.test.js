@@ -143,7 +143,9 @@ test('a second brand moves in and back out while the first brand bets', async (t
   assert.match(await succeed(dryRun), /^existing +0$/m);
 
   await killAt(1, importMoney);
-  assert.match(await succeed(importMoney), /^existing +2000\nrejected +0$[^]*^rejected +0$/m);
+  const repeat = await bash(importMoney);
+  assert.deepEqual([repeat.code, /--existing 2000\n$/.test(repeat.stderr)], [1, true], repeat.stderr);
+  assert.match(await succeed(importMoney.replace('players.csv', '$& --existing 2000')), /^existing +2000\nrejected +0$[^]*^rejected +0$/m);
   await killAt(40, importRestrictions);
   assert.match(await succeed(importRestrictions), /^frozen +30 .*\nwithdrawals_locked +30 .*\nclosed +30 /m);
   const ofNorth = (value) => Object.fromEntries(north.map((player) => [player.id, value(player)]));
@@ -189,7 +191,8 @@ test('a brand that was taken back before it opened moves in later under new ids'
   await succeed(importMoney + freeze);
 
   exportBrand('eve', 'east', '40.50');
-  assert.match(await succeed(dryRun), /^existing +1$/m);
+  const { code, stdout } = await bash(dryRun);
+  assert.deepEqual([code, /^existing +1$/m.test(stdout)], [1, true]);
   assert.equal((await bash(importMoney)).code, 1);
   exportBrand('eve-2', 'east2', '40.50');
   await succeed(dryRun + importMoney);
