@@ -8,13 +8,14 @@
  *
  * If the request would need approval, the preview says so, and shows what the approval would do.
  * While a restored cluster reopens, a real request that fails is often just told to retry
- * (`deferred`). Its preview shows the cause instead. A command is previewed in this way only from
- * level 8, and only if types/command_spec.c marks its type with `has_preview`. */
+ * (`deferred`). Its preview shows the cause instead. command_has_preview tells which commands are
+ * previewed in this way. */
 #include "statemachine/preview.h"
 
 #include "statemachine/features/approval/approval.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/rules/book.h"
+#include "statemachine/types/command_fields.h"
 #include "statemachine/types/staff/effects.h"
 
 struct preview {
@@ -100,6 +101,10 @@ static void try_out(rule_fn *decide, rule_fn *execute, struct state *s, const st
     struct draft draft;
 
     real.dry_run = false;
+    if (!is_legacy(s, LEGACY_PREVIEWS_CLAIM) &&
+        (command_spec_fields(command_spec(c->type)) & BIT(KEY_CLAIM_EPOCH))) {
+        real.claim_epoch = UINT32_MAX; /* a claim would bind the id to this shard for good */
+    }
     s->expected = NULL; /* a rule uses up the keys that were made ahead */
     draft_begin(s, &draft);
     decide(s, &real, d);
@@ -161,7 +166,7 @@ void preview_decide(rule_fn *decide, rule_fn *execute, struct state *s, const st
     struct command unbounded = *c;
     struct preview p = {.n_effects = 0};
 
-    assert(command_spec(c->type)->has_preview && s->layers.drafting == 0);
+    assert(command_has_preview(c, s->level) && s->layers.drafting == 0);
     /* An approval must not store the limit, because the approver gives a limit of their own. */
     unbounded.max_write_off = (struct decimal){0};
     try_out(decide, execute, s, &unbounded, &p, &tried);

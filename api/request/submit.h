@@ -19,6 +19,11 @@ int commands_run(struct exchange *x, struct command *c, struct ticket **held,
 /* The same, for a caller that does not read the outcome. Nothing is held. */
 int commands_apply(struct exchange *x, struct command *c);
 
+/* Writes the audit event `call` on the player's shard, for a command that is about to be sent. Its
+ * detail is `words`, which is empty or ends with a space, and then the names of the command. */
+int commands_audit(struct exchange *x, const char *call, const char *words, const struct command *c,
+                   struct slice player);
+
 /* Two steps of commands_run, for use before and after routing_submit. commands_ask completes the
  * command, chooses its shard and encodes it into a new ticket. The caller releases that ticket, and
  * so can still read the outcome after commands_outcome has reported a rejection. */

@@ -31,6 +31,8 @@ enum index_kind {
     INDEX_PERSON = 24,    /* record_person */
     INDEX_ACTION_BY = 25, /* principal; the position is the action's number */
     INDEX_ACTION_ON = 26, /* subject, and action_owner; likewise */
+    /* Level 10, and likewise only from the first record of that level on. */
+    INDEX_NOT_PLAY = 27, /* player: the applied records for which record_is_play is false */
 };
 
 enum {
@@ -68,7 +70,7 @@ void index_record_keys(const struct record *r, struct id_space ids, struct index
 void index_session_keys(const struct session_info *session, struct index_sink sink);
 
 /* The keys that state_append and state_append_action put, through index_sink_of. */
-void index_person_keys(const struct state *s, const struct record *r, struct index_sink sink);
+void index_appended_keys(const struct state *s, const struct record *r, struct index_sink sink);
 void index_action_keys(const struct state *s, const struct action *a, struct index_sink sink);
 struct index_sink index_sink_of(struct state *s);
 

@@ -66,7 +66,7 @@ struct command_spec {
     /* While a restored cluster reopens, a rejection of this command is returned as it is. It is not
      * deferred and listed for staff, as that of a resent transaction is. */
     bool never_deferred;
-    bool has_preview; /* from level 8, its dry run returns effects (staff/effects.h) */
+    unsigned preview_level; /* from which its dry run returns effects (staff/effects.h); or 0 */
 
     /* Money commands. */
     bool records_key;    /* the record names the API key even if no reason is given */
@@ -90,5 +90,10 @@ const struct command_spec *command_spec(enum command_type type);
 
 /* Every field that the type may have, at any level. */
 field_set command_spec_fields(const struct command_spec *spec);
+
+/* Whether a dry run of the command is a preview (statemachine/preview.h) at this level. That of a
+ * deposit is one only if it is a person's, and so has `fenced`. A cashier's dry run asks whether a
+ * new deposit may be taken, which a preview would not tell after a restore. */
+bool command_has_preview(const struct command *c, unsigned level);
 
 #endif

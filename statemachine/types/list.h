@@ -49,6 +49,8 @@ enum list_kind {
     /* player; needs `local`. The answer has no items. Its cursor is the u64 time by which the
      * player has about `limit` records since from_ms, or is empty if the history ends sooner. */
     LIST_HISTORY_AHEAD = 20,
+    /* Level 10; player. LIST_HISTORY of the applied records that are not play (record_is_play). */
+    LIST_NOT_PLAY = 21,
     LIST_KINDS
 };
 

@@ -528,7 +528,7 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
 
     if (model_must_wait(m, named) && !(named == &as_gateway && takes_derived_id(named))) {
         o->verdict = VERDICT_CLUSTER_CLOSED;
-        o->dry_run = c->dry_run && m->level_8 && command_spec(c->type)->has_preview;
+        o->dry_run = c->dry_run && command_has_preview(c, m->level);
         return;
     }
     if (model_preview(decide_for_sender, execute, m, c, out)) {

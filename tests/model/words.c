@@ -91,6 +91,9 @@ static void say_money(FILE *out, const struct command *c)
     if (c->win_kind != WIN_PLAIN) {
         fprintf(out, " kind %s", win_kind_name(c->win_kind));
     }
+    if (decimal_is_given(c->total_win)) {
+        fprintf(out, " total_win %" PRId64 "e-%u", c->total_win.digits, c->total_win.after_point);
+    }
     if (c->if_revision != 0) {
         fprintf(out, " if_revision %" PRIu64, c->if_revision);
     }

@@ -10,7 +10,7 @@
 #ifndef FLORIN_API_EVENT_H
 #define FLORIN_API_EVENT_H
 
-#include "api/v1/staff/repeats.h"
+#include "api/v1/staff/decoded_approval.h"
 #include "statemachine/types/event_feed.h"
 
 /* Starts as {0}. */

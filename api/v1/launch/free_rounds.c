@@ -11,6 +11,7 @@
 #include "api/v1/bonus/render_bonus.h"
 #include "api/v1/launch/handlers.h"
 #include "api/v1/launch/issuing.h"
+#include "api/v1/notices/notices.h"
 #include "api/v1/render.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
@@ -112,6 +113,7 @@ static int read_request(struct exchange *x, struct command *c, struct free_round
         OF_COMMAND("bet", amount, AMOUNT, true),
         OF_COMMAND("reason", reason, REASON, false),
         OF_COMMAND("if_revision", if_revision, REVISION, false),
+        NOTICE_FIELDS,
         {"rounds", FIELD_SKIP, .required = true},
         {"expires_s", FIELD_SKIP, .required = true},
         {"bonus", FIELD_SKIP, .required = false},
@@ -165,8 +167,9 @@ static int grant(struct issuing *job, struct command *c, struct free_rounds_term
 {
     struct exchange *x = job->x;
     struct bytes payload = {0};
+    const bool is_new = issuing_read(job, c->id, c->player) != 0;
 
-    if (issuing_read(job, c->id, c->player) != 0) {
+    if (is_new) {
         job->rounds = (struct free_rounds){.player = c->player,
                                            .provider = c->provider,
                                            .game = c->game,
@@ -181,7 +184,7 @@ static int grant(struct issuing *job, struct command *c, struct free_rounds_term
     terms.wins_lack_reference = job->rounds.terms.wins_lack_reference;
     free_rounds_terms_append(&payload, &terms);
     c->payload = slice_of_bytes(&payload);
-    int rc = commands_apply(x, c);
+    int rc = is_new ? notices_apply(x, c, NULL) : commands_apply(x, c);
 
     bytes_release(&payload);
     if (rc != 0) {

@@ -3,8 +3,8 @@
  * An operation that exceeds what is left of a person's daily allowance is not applied, but stored
  * as an approval on its shard, where it waits for a colleague's decision. A bulk operation cannot
  * wait, and is rejected instead. The ledger enforces those rules. These routes list approvals and
- * submit decisions. An approval that is read by its id also shows what it seems to repeat while it
- * is pending (repeats.h), and what it has posted once it is approved (posted.h). */
+ * submit decisions. An approval that is read by its id also shows its notices while it
+ * is pending (api/v1/notices/notices.h), and what it has posted once it is approved (posted.h). */
 #ifndef FLORIN_V1_APPROVALS_H
 #define FLORIN_V1_APPROVALS_H
 

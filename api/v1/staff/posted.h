@@ -4,7 +4,7 @@
 #ifndef FLORIN_STAFF_POSTED_H
 #define FLORIN_STAFF_POSTED_H
 
-#include "api/v1/staff/repeats.h"
+#include "api/v1/staff/decoded_approval.h"
 
 /* Writes the member `posted` of a request that has booked entries for a player. The decision stands
  * whether or not those entries can be read, so a failed read only leaves the member out. */

@@ -90,6 +90,19 @@ static int find_entry(const struct step *step, const struct walk *w, uint64_t *s
     return rc < 0 ? -1 : 0;
 }
 
+static int visit(struct step *step, const struct record *r)
+{
+    const bool is_left_out =
+        step->filter->kind == LIST_NOT_PLAY && (record_is_play(r) || r->verdict != VERDICT_APPLIED);
+
+    step->n_rows++;
+    store_le64((uint8_t *)step->cursor, r->seq);
+    return !is_left_out && step_wants_record(step, r) &&
+                   step_matches(step->query->name, r->currency)
+               ? step_add_record(step, (struct list_item){.state = ITEM_NONE}, r->seq)
+               : 0;
+}
+
 static int walk_chain(struct step *step, const struct walk *w)
 {
     struct record r;
@@ -107,13 +120,7 @@ static int walk_chain(struct step *step, const struct walk *w)
              index_inherit_round(step->state, &r, step->fault) != 0)) {
             return -1;
         }
-        if (seq > w->newest) {
-            continue;
-        }
-        step->n_rows++;
-        store_le64((uint8_t *)step->cursor, seq);
-        if (step_wants_record(step, &r) && step_matches(step->query->name, r.currency) &&
-            step_add_record(step, (struct list_item){.state = ITEM_NONE}, seq) != 0) {
+        if (seq <= w->newest && visit(step, &r) != 0) {
             return -1;
         }
     }
@@ -140,6 +147,52 @@ int list_history(struct step *step)
         if (n < LIST_STEP_ROWS && last < w.newest) {
             w.newest = last;
         }
+    }
+    return walk_chain(step, &w);
+}
+
+/* Visits the records of INDEX_NOT_PLAY in the range. 1 if the step is full, 0 or -1. */
+static int walk_index(struct step *step, const struct walk *w)
+{
+    const struct index_key start =
+        index_key(INDEX_NOT_PLAY, step->query->player, slice_of(NULL), w->newest + 1);
+    struct slice key, value;
+    struct scan scan;
+    struct record r;
+    int rc = 0;
+
+    scan_open_part(&scan, &step->state->layers, TABLE_INDEX,
+                   (struct slice){start.bytes, INDEX_NAMES_BYTES},
+                   (struct slice){start.bytes, INDEX_KEY_BYTES}, LIST_STEP_ROWS + 1);
+    while (!step_is_full(step) && (rc = scan_next(&scan, &key, &value, step->fault)) == 1 &&
+           index_position(key) >= w->oldest) {
+        if (state_record(step->state, index_position(key), &r, step->fault) != 0 ||
+            visit(step, &r) != 0) {
+            rc = -1;
+            break;
+        }
+    }
+    scan_close(&scan);
+    return rc < 0 ? -1 : step_is_full(step);
+}
+
+/* The index begins with level 10, so the older part of the range is a walk down the chain. */
+int list_not_play(struct step *step)
+{
+    const uint64_t indexed_from = step->state->level_10_seq;
+    struct walk w;
+
+    if (begin(step, &w) != 0) {
+        return -1;
+    }
+    if (indexed_from != 0 && w.newest >= indexed_from) {
+        const int rc = walk_index(step, &w);
+
+        if (rc != 0) {
+            step->cursor_len = sizeof(uint64_t);
+            return rc < 0 ? -1 : 0;
+        }
+        w.newest = indexed_from - 1;
     }
     return walk_chain(step, &w);
 }

@@ -50,7 +50,7 @@ typedef int list_fn(struct step *step);
 list_fn list_players, list_principals, list_currencies, list_rule_sets, list_weights, list_sessions;
 list_fn list_holds, list_round, list_rounds, list_record, list_references, list_house_entries,
     list_by_id, list_by_scoped_id;
-list_fn list_history, list_history_ahead, list_balance_at;
+list_fn list_history, list_history_ahead, list_not_play, list_balance_at;
 list_fn list_activity;
 
 #endif

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "tests/model/payment/rules.h"
+#include "tests/model/staff/rules.h"
 #include "tests/model/shard/rules.h"
 
 int64_t model_remaining(const struct model *m, const struct unallocated *payment)
@@ -104,7 +105,14 @@ static enum verdict set_aside(struct m_event *e, enum verdict cause)
     if (decimal_to_minor(c->amount, next.scale, &next.amount_minor) != 0) {
         return VERDICT_BAD_AMOUNT;
     }
-    return book_house(e, next, id, ACCOUNT_HOUSE, next.amount_minor, slice_of(""));
+    const enum verdict verdict =
+        book_house(e, next, id, ACCOUNT_HOUSE, next.amount_minor, slice_of(""));
+
+    if (verdict == VERDICT_APPLIED && e->m->level_10 && c->player.len > 0 &&
+        model_player(e->m, c->player)->exists) {
+        model_revise(e->m, c->player);
+    }
+    return verdict;
 }
 
 /* The deposit of staff is taken back, and the payment waits. */

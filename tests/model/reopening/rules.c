@@ -208,9 +208,10 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
     if (m->phase == CLUSTER_OPEN || !is_money(c) || c->type == COMMAND_IMPORT ||
         c->type == COMMAND_SETTLE_FINAL || verdict == VERDICT_IDEMPOTENCY_CONFLICT ||
         verdict == VERDICT_ALREADY_EXISTS || verdict == VERDICT_BAD_AMOUNT ||
-        verdict == VERDICT_STALE || verdict == VERDICT_PLAYER_CHANGED ||
-        verdict == VERDICT_SETTLE_STANDS || verdict == VERDICT_BET_HAS_RESULT ||
-        verdict == VERDICT_WHICH_WIN || verdict == VERDICT_FEE_UNCLEAR ||
+        verdict == VERDICT_STALE || verdict == VERDICT_TOTAL_DIFFERS ||
+        verdict == VERDICT_PLAYER_CHANGED || verdict == VERDICT_SETTLE_STANDS ||
+        verdict == VERDICT_BET_HAS_RESULT || verdict == VERDICT_WHICH_WIN ||
+        verdict == VERDICT_FEE_UNCLEAR ||
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }

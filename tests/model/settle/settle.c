@@ -322,6 +322,44 @@ static bool is_sole_play(struct model *m, const struct command *c, const struct 
     return round->leg_since == 0 || bet != NULL ? round->bets <= 1 : leg.bets == round->bets;
 }
 
+/* Whether the credit counts as paid for the round, or the bet, that the settle `c` names. */
+static bool pays_for(struct model *m, const struct record *r, const struct command *c)
+{
+    if ((r->type != COMMAND_WIN && r->type != COMMAND_ADJUST) || r->debit.kind == ACCOUNT_PLAYER ||
+        r->verdict != VERDICT_APPLIED || !slice_equal(r->principal, c->provider) ||
+        !slice_equal(r->currency, c->currency) || transaction_of(m, r)->rolled_by != 0) {
+        return false;
+    }
+    const struct record *bet = r->type == COMMAND_WIN ? model_bet_of(m, r) : NULL;
+    const bool is_early_and_old = bet != NULL && is_old(m, r->seq) && bet->seq > r->seq;
+    const bool names_other = bet != NULL && c->bet.len > 0 && !slice_equal(bet->id, c->bet);
+
+    return slice_equal(r->round, c->round)
+               ? !names_other || is_early_and_old
+               : bet != NULL && !names_other && slice_equal(bet->round, c->round);
+}
+
+static enum verdict check_total(struct model *m, const struct command *c, int64_t minor)
+{
+    const enum verdict guard = model_guard(m, c, c->player, c->round);
+    const bool is_stated = decimal_is_given(c->total_win);
+    int64_t total = minor;
+    wide_sum sum = minor;
+
+    if (!m->level_10 || m->call.adopts || guard == VERDICT_INDEXING ||
+        (guard == VERDICT_STALE && c->if_seq != 0)) {
+        return guard;
+    }
+    if (is_stated &&
+        decimal_to_minor(c->total_win, model_currency(m, c->currency)->scale, &total) != 0) {
+        return VERDICT_BAD_AMOUNT;
+    }
+    for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
+        sum += pays_for(m, r, c) ? r->requested_minor : 0;
+    }
+    return sum != total ? VERDICT_TOTAL_DIFFERS : is_stated ? VERDICT_APPLIED : guard;
+}
+
 static enum verdict decide(struct model *m, struct deed *d, const struct command *c)
 {
     const struct record *bet = model_named_bet(m, d->c);
@@ -370,7 +408,7 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         d->review_minor = d->asked;
     }
     d->is_sole_play = is_sole_play(m, c, bet);
-    verdict = m->call.rebooks != NULL ? VERDICT_APPLIED : model_guard(m, c, c->player, c->round);
+    verdict = m->call.rebooks != NULL ? VERDICT_APPLIED : check_total(m, c, d->asked);
     return verdict != VERDICT_APPLIED ? verdict : model_move(m, d, d->debit, d->credit, d->asked);
 }
 

@@ -165,7 +165,8 @@ static bool lacks_claim(m_rule *rule, struct model *m, const struct command *c)
 {
     struct claimed_id id;
 
-    if (c->claim_epoch >= m->epoch || !claim_of_command(c, &id) ||
+    if (c->claim_epoch >= m->epoch || (m->level_10 && m->call.previews) ||
+        !claim_of_command(c, &id) ||
         (id.kind == CLAIM_GRANT ? has_id(m, id) : !needs_claim(m, c, id.principal))) {
         return false;
     }

@@ -2,6 +2,8 @@
  * colleagues decide what is above the allowance. These episodes have no restore. */
 #include "tests/model/generate.h"
 
+#include <sys/param.h>
+
 #include "statemachine/types/command_spec.h"
 #include "tests/model/staff/rules.h"
 
@@ -64,7 +66,8 @@ bool generator_approval(struct generator *g, struct command *c)
     c->reason = slice_of("checked");
     c->claim_epoch = c->type == COMMAND_APPROVE && generator_percent(g, 70) ? g->model.epoch : 0;
     c->by[c->n_by++] = (struct actor){who, who, who, who, .role = ROLE_PLATFORM};
-    if (command_spec(model_approval(&g->model, n - back)->command->type)->has_preview) {
+    if (command_has_preview(model_approval(&g->model, n - back)->command,
+                            MAX(g->model.level, FEATURE_LEVEL_8))) {
         generator_preview(g, c);
     }
     return true;

@@ -6,7 +6,7 @@
 
 void generator_preview(struct generator *g, struct command *c)
 {
-    if (!g->model.level_7 || !command_spec(c->type)->has_preview) { /* level 7 must refuse them */
+    if (!command_has_preview(c, g->model.level + 1)) { /* the level before must refuse them */
         return;
     }
     c->dry_run |= generator_percent(g, 15);

@@ -1,10 +1,29 @@
-/* Requests that name a revision, and the updates of level 9. Level 8 must refuse the new fields. */
+/* Requests that name a revision or a total win, and the updates of level 9. The level before must
+ * refuse the new fields. */
 #include "statemachine/types/command_fields.h"
 #include "tests/model/generate.h"
 #include "tests/model/staff/rules.h"
 
+/* Half of the settles state a total, which is right if the round has paid what the last win has. */
+static void state_total(struct generator *g, struct command *c)
+{
+    const struct record *r = newest_of(&g->model, c->player);
+
+    while (r != NULL && (r->type != COMMAND_WIN || !slice_equal(r->round, c->round))) {
+        r = older_than(&g->model, r);
+    }
+    c->total_win = c->amount;
+    if (r != NULL && r->scale == c->amount.after_point && r->requested_minor < INT32_MAX &&
+        c->amount.digits < INT32_MAX) {
+        c->total_win.digits += r->requested_minor;
+    }
+}
+
 void generator_view(struct generator *g, struct command *c)
 {
+    if (g->model.level_9 && c->type == COMMAND_SETTLE && generator_percent(g, 50)) {
+        state_total(g, c);
+    }
     if (!g->model.level_8 || !(command_spec_fields(command_spec(c->type)) & BIT(KEY_IF_REVISION)) ||
         !generator_percent(g, 60)) {
         return;

@@ -80,8 +80,7 @@ static void answer(struct model *m, const struct m_preview *p, bool waits, struc
 bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struct command *c,
                    struct m_outcome *out)
 {
-    if (!m->level_8 || !command_spec(c->type)->has_preview ||
-        !(c->dry_run || decimal_is_given(c->max_write_off))) {
+    if (!command_has_preview(c, m->level) || !(c->dry_run || decimal_is_given(c->max_write_off))) {
         return false;
     }
     const struct outcome blank = {.at_ms = m->clock_ms};

@@ -475,7 +475,8 @@ static enum verdict decide(m_rule *rule, struct model *m, const struct command *
     const struct m_key *key = key_of(m, c->by[0].key);
     bool rejects = c->type == COMMAND_REJECT;
 
-    if (key->role != ROLE_PLATFORM || slice_equal(key->principal, a->requester)) {
+    if (key->role != ROLE_PLATFORM ||
+        (slice_equal(key->principal, a->requester) && !(rejects && m->level_10))) {
         return key->role != ROLE_PLATFORM ? VERDICT_NOT_APPROVER : VERDICT_OWN_REQUEST;
     }
     if (status_now(m, a) == APPROVAL_EXPIRED) {

@@ -242,7 +242,8 @@ uint64_t stories_ask(struct world *w, struct bytes *frames)
         random_chance(&w->random, 800)) {
         c.claim_epoch = FIRST_EPOCH;
     }
-    if (upgrade_level(w) >= FEATURE_LEVEL_8 && command_spec(c.type)->has_preview) {
+    if (upgrade_level(w) >= FEATURE_LEVEL_8 &&
+        command_spec(c.type)->preview_level == FEATURE_LEVEL_8) {
         c.dry_run = random_chance(&w->random, 200);
         c.max_write_off.digits =
             c.type == COMMAND_VOID || c.type == COMMAND_APPROVE ? INT64_MAX : 0;
