@@ -55,8 +55,8 @@ test('if_seq stops staff who have not seen the latest win', async () => {
   const r = await newRound();
   const seen = { if_seq: (await r.read()).last_seq };
   await r.play('wins', 'w', { amount: '50', round: r.round });
+  assert.deepEqual(code(await r.settle('50')), [409, 'already_settled']);
   const stale = [
-    await r.settle('50'),
     await r.settle('50', seen),
     await r.staff(`rounds/${r.round}/void`, { id: r.id('v'), ...seen }),
     await r.staff(`rounds/${r.round}/close`, { id: r.id('c'), ...seen }),

@@ -21,6 +21,7 @@ enum ctl_exit {
     CTL_UNKNOWN = 4, /* it may have been applied: repeat with the same id */
     CTL_CREDENTIALS = 5,
     CTL_PENDING = 6, /* it waits for a colleague's approval */
+    CTL_NOTICES = 7, /* nothing was done, because there are notices to read */
 };
 
 /* Whose key a command uses when none is given; nobody's: it asks no node. */

@@ -48,8 +48,10 @@ static const char general_help[] =
     "  4  The request may have been applied, or was applied and the command failed\n"
     "      afterwards. Repeat it with the same id.\n"
     "  5  The key is missing, invalid or not allowed to do this.\n"
-    "  6  The operation is above the key's allowance and waits for approval. Nothing\n"
-    "      has moved.\n"
+    "  6  The key's allowance does not cover the operation, which waits for approval.\n"
+    "      Nothing has moved.\n"
+    "  7  There are notices to read. Nothing has moved. If the request is still right,\n"
+    "      repeat it with --seen. A job that runs unattended needs a service key.\n"
     "  70  `restore` or `recover` failed and changed nothing.";
 
 /* The second word of the command's name ("" if it has none), or NULL if the first differs. */

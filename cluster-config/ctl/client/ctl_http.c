@@ -52,6 +52,9 @@ static void name_options(const struct ctl_reply *reply)
 {
     if (ctl_is_problem(reply, "choice_required")) {
         ctl_fail(CTL_OK, "repeat the release with --missing-win or --another-win");
+    } else if (ctl_is_problem(reply, "already_settled") &&
+               strstr(ctl_text(reply->body, "detail"), "total_win") != NULL) {
+        ctl_fail(CTL_OK, "`round show` has what is won; --total-win states the whole win");
     } else if (ctl_is_problem(reply, "revision_required")) {
         ctl_fail(CTL_OK,
                  "use `player unblock`, or give the revision of `player show` in --if-revision");

@@ -97,7 +97,7 @@ static int grant(struct ctl *ctl, char **args, int n_args)
         json_decref(body);
         return CTL_USAGE;
     }
-    return ctl_post_transaction(ctl, "/v1/bonuses", body);
+    return ctl_post_judged(ctl, "/v1/bonuses", body);
 }
 
 /* `args` are the player and the id. */
@@ -114,7 +114,7 @@ static int forfeit(struct ctl *ctl, char **args, int n_args)
     char path[CTL_PATH_MAX];
 
     (void)n_args;
-    return path_of_bonus(path, args, "/forfeit") ? ctl_post_transaction(ctl, path, json_object())
+    return path_of_bonus(path, args, "/forfeit") ? ctl_post_judged(ctl, path, json_object())
                                                  : CTL_USAGE;
 }
 
@@ -153,8 +153,7 @@ const struct ctl_command ctl_bonus_commands[] = {
      "[--spend cash_first|bonus_first] [--counts bonus|all] [--on-withdrawal forfeit|keep] "
      "[--max-bet AMOUNT] [--max-conversion AMOUNT] [--weights ID] [--campaign ID] "
      "[--free-spins GAME] [--spins REFERENCE] [--late-spins pay|review] [--deposit GATEWAY/ID] "
-     "[--wagering-left AMOUNT] [--reason TEXT] "
-     "[--dry-run] " REVISION_USAGE " " METADATA_USAGE,
+     "[--wagering-left AMOUNT] [--reason TEXT] " JUDGED_USAGE " " REVISION_USAGE " " METADATA_USAGE,
      4, 4, CTL_PLATFORM, grant,
      "Grant bonus funds, which become cash once N times AMOUNT has been wagered. One of --days and "
      "--expires-s is required. With --free-spins the bonus takes the wins of free spins, and "
@@ -167,8 +166,8 @@ const struct ctl_command ctl_bonus_commands[] = {
      .shards = CTL_ALL_SHARDS},
     {"bonus show", "PLAYER ID [--stale]", 2, 2, CTL_PLATFORM, show,
      "Show a bonus with its terms and wagering progress.", .shards = CTL_ALL_SHARDS},
-    {"bonus forfeit", "PLAYER ID --reason TEXT " METADATA_USAGE, 2, 2, CTL_PLATFORM, forfeit,
-     "End an active bonus. The player loses its funds and keeps all cash.",
+    {"bonus forfeit", "PLAYER ID --reason TEXT " JUDGED_USAGE " " METADATA_USAGE, 2, 2,
+     CTL_PLATFORM, forfeit, "End an active bonus. The player loses its funds and keeps all cash.",
      .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -56,7 +56,7 @@ static int grant(struct ctl *ctl, char **args, int n_args)
         json_decref(body);
         return CTL_USAGE;
     }
-    return ctl_post_transaction(ctl, "/v1/free-rounds", body);
+    return ctl_post_judged(ctl, "/v1/free-rounds", body);
 }
 
 static int request(struct ctl *ctl, const char *method, const char *id, const char *after)
@@ -133,7 +133,7 @@ const struct ctl_command ctl_free_rounds_commands[] = {
      "[--max-conversion AMOUNT] [--bonus-days N] [--spend cash_first|bonus_first] "
      "[--counts bonus|all] [--on-withdrawal forfeit|keep] [--max-bet AMOUNT] [--weights ID] "
      "[--bonus-amount AMOUNT] [--late-spins pay|review] "
-     "[--campaign ID] [--deposit GATEWAY/ID] [--reason TEXT] " REVISION_USAGE,
+     "[--campaign ID] [--deposit GATEWAY/ID] [--reason TEXT] " SEEN_USAGE " " REVISION_USAGE,
      6, 6, CTL_PLATFORM, grant,
      "Issue free rounds at the provider, each with the stake BET. One of --days and --expires-s is "
      "required. With --wagering and --max-conversion their wins go to a bonus, and otherwise to "

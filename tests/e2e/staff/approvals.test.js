@@ -337,14 +337,6 @@ test('an approver is warned across settles, wins and corrections', async () => {
   assert.deepEqual(await repeated(await agent.ask(`rounds/${asked}/settle`, settle(asked, '80'))), ['booked correction']);
   const waiting = await agent.ask(`rounds/${again}/settle`, settle(again, '90'));
   assert.deepEqual([await corrected('90'), await repeated(waiting)], [['pending settle'], ['pending correction']]);
-
-  const approve = async (amount) => home.ctl('approval', 'approve', await agent.ask('corrections', correction(player, amount)),
-    '--reason', 'seen', '--key-file', home.write(boss.key, boss.credential));
-  assert.equal((await approve('360')).code, 1);
-  await play('wins', player, '7');
-  const beside = await approve('7');
-  assert.equal(beside.code, 0);
-  assert.match(beside.stderr, /possible duplicate of transaction \S+ \(booked win/);
 });
 
 test('the audit log verifies after refusals that share their code with another', async () => {
@@ -369,21 +361,21 @@ test('florinctl reports a pending operation, and decides approvals', async () =>
   }
   assert.match((await as(boss, 'approval', 'list', '--player', player)).stdout, /deposit +\S+ +25\.00000 EUR/);
   assert.equal((await as(boss, 'approval', 'approve', ids[0])).code, 2);
-  assert.equal((await as(agent, 'approval', 'approve', ids[0], '--reason', 'mine', '--not-duplicate')).code, 5);
-  const stopped = await as(chief, 'approval', 'approve', ids[0], '--reason', 'seen');
-  assert.deepEqual([stopped.code, await balance(home, player)], [1, 0]);
-  assert.match(stopped.stderr, new RegExp(`duplicate of approval ${ids[1]} \\(pending[^]*--not-duplicate`));
-  assert.match((await as(boss, 'approval', 'approve', ids[0], '--reason', 'seen', '--not-duplicate')).stdout, /status +approved/);
-  assert.match((await as(boss, 'approval', 'show', ids[1])).stderr, /duplicate of transaction ctl-1 \(booked/);
+  assert.equal((await as(agent, 'approval', 'approve', ids[0], '--reason', 'mine')).code, 5);
+  const stopped = await as(chief, 'approval', 'approve', ids[0], '--reason', 'seen', '--seen', 'another');
+  assert.deepEqual([stopped.code, await balance(home, player)], [7, 0]);
+  assert.match(stopped.stderr, new RegExp(`notice waiting: .*${ids[1]}[^]*add --seen`));
+  const [, seen] = /^seen +(\w+)/m.exec((await as(boss, 'approval', 'show', ids[0])).stdout);
+  assert.match((await as(boss, 'approval', 'approve', ids[0], '--reason', 'seen', '--seen', seen)).stdout, /status +approved/);
+  assert.match((await as(boss, 'approval', 'show', ids[1])).stderr, /notice by_hand: .* a deposit of 25\.00 EUR\. \(ctl-1 at/);
   await as(boss, 'approval', 'reject', ids[1], '--reason', 'twice');
   assert.match((await as(boss, 'approval', 'show', ids[1])).stdout, /decision_reason +twice/);
   assert.deepEqual([(await deposit('ctl-1')).code, (await deposit('ctl-2')).code], [0, 1]);
 });
 
 test('a shard keeps 1,000 pending approvals', async () => {
-  const player = await newPlayer(undefined, 'home');
   const pending = async () => (await site.list('/v1/approvals?limit=1000', 'approvals')).filter(({ shard }) => shard === 'home');
-  const request = async (agent) => outcome(await agent.post('corrections', correction(player, '1')));
+  const request = async (agent) => outcome(await agent.post('corrections', correction(await newPlayer(undefined, 'home'), '1')));
   for (let room = 1000 - (await pending()).length; room > 0; room -= 25) {
     const agent = await hire(home, '0');
     await Promise.all(Array.from({ length: Math.min(room, 25) }, () => request(agent)));

@@ -37,11 +37,8 @@ export async function betResultCases(cluster, shard) {
   }
 
   async function assertRefused(approval) {
-    for (const dryRun of [true, false]) {
-      const { status, body } = await boss.post(`approvals/${approval}/approve`, { reason: 'checked', dry_run: dryRun });
-      assert.deepEqual([status, body.code], [409, 'stale']);
-      assert.match(body.detail, /Reject the request/);
-    }
+    const { body } = await boss.post(`approvals/${approval}/approve`, { reason: 'checked', seen: '' });
+    assert.deepEqual([body.code, body.notices.map(({ code }) => code)], ['notices', ['has_result']]);
     assert.equal((await read(cluster, approval)).status, 'pending');
     assert.equal(outcome(await boss.reject(approval)), 200);
   }
@@ -65,7 +62,7 @@ export async function betResultCases(cluster, shard) {
   };
 
   return {
-    'a win since the request stops the approval and its preview': refusedAfter(shared, '80', 130),
+    'a win since the request stops the approval': refusedAfter(shared, '80', 130),
     'a win of zero stops it': refusedAfter(shared, '0', 50),
     'a held win stops it': refusedAfter(shared, '2000', 2050),
     async 'with ids per player, only the player’s own win stops it'() {
@@ -74,15 +71,6 @@ export async function betResultCases(cluster, shard) {
       const approval = await stuck.ask();
       await other.win('80');
       await assertApproved(approval);
-    },
-    async 'florinctl is refused too'() {
-      const stuck = await bet();
-      const approval = await stuck.ask();
-      await stuck.win('80');
-      const { code, stderr } = await cluster.ctl('approval', 'approve', approval, '--reason', 'checked');
-      assert.equal(code, 1);
-      assert.match(stderr, /since this request: win .* of 80\.0+ EUR[^]*stale/);
-      await stuck.has(130);
     },
     'a rejected win does not stop it': approvedAfter(async ({ id, player }) => {
       const win = money(player, '80', { bet: id });
@@ -93,7 +81,7 @@ export async function betResultCases(cluster, shard) {
       send(shared, 'rollbacks', { id: unique('undo'), player, currency: 'EUR', original: (await win('80')).id })),
     'a voided win does not stop it': approvedAfter(async ({ win, ofStaff }) =>
       send('platform', `transactions/${(await win('80')).id}/void`, ofStaff)),
-    async 'a win of zero from before the request does not stop it'() {
+    async 'a win of zero from before the request can be passed'() {
       const stuck = await bet();
       await stuck.win('0');
       await assertApproved(await stuck.ask());
@@ -115,12 +103,11 @@ export async function betResultCases(cluster, shard) {
       assert.equal(outcome(await boss.approve(approval)), 'stale');
       assert.equal((await read(cluster, approval)).status, 'failed');
     },
-    async 'florinctl warns of a bet’s win, which from level 10 must be voided first'() {
+    async 'from level 10, a bet’s win must be voided first'() {
       const stuck = await bet();
       const win = await stuck.win('80');
       const { code, stderr } = await cluster.ctl('transaction', 'void', stuck.id, '--provider', shared, '--reason', 'stuck', '--if-seq', stuck.seq);
       assert.deepEqual([code, /already_settled/.test(stderr)], level < 10 ? [0, false] : [1, true], stderr);
-      assert.ok(stderr.includes(`warning: the win ${win.id} names this bet`), stderr);
       await send('platform', `transactions/${win.id}/void`, { ...stuck.ofStaff, if_seq: win.seq });
       await send('platform', `transactions/${stuck.id}/void`, stuck.ofStaff);
       await stuck.has(100);

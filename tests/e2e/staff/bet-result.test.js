@@ -31,7 +31,8 @@ test('a win counts as later than its request although ledger time was set back i
   const approval = await agent.ask('transactions/stuck/void', { provider: 'demo', reason: 'stuck' });
   clock.set(0);
   await cluster.ctlOk('cluster', 'reset-clock', '--yes');
-  await play('wins', 'ann', '80', { bet: 'stuck', round: undefined });
+  await play('wins', 'ann', '80', { round: undefined });
+  cluster.stopsAtNotices = true;
   const { stderr } = await cluster.ctl('approval', 'approve', approval, '--reason', 'checked');
-  assert.match(stderr, /since this request: win .* of 80[^]*stale/);
+  assert.match(stderr, /notice has_result: .* a win of 80/);
 });

@@ -13,7 +13,8 @@ const [agent, boss] = [await hire(cluster, '0'), await hire(cluster, '0')];
 
 const post = (path, body) => cluster.request('platform', 'POST', `/v1/${path}`, body);
 const why = { provider: 'demo', reason: 'checked' };
-const traces = () => Promise.all(['approvals?status=all', 'ledger?limit=1000', 'audit?limit=1000'].map(read));
+const decisions = async () => (await read('audit?limit=1000')).actions.filter(({ call }) => call !== 'notices_seen');
+const traces = () => Promise.all([read('approvals?status=all'), read('ledger?limit=1000'), decisions()]);
 
 /** The player has staked their 10 and won 500. */
 async function winner(player) {

@@ -62,29 +62,27 @@ test('what the void of a long round has posted adds up all of its entries, and n
   assert.equal(resultOf(await as(boss, 'approve', id, '--reason', 'Seen')), 'gave the player 12.00000 EUR');
 });
 
-test('florinctl says that the provider has already reversed a win', async () => {
+test('florinctl says that the void of a reversed win cannot be applied', async () => {
   const win = await winner('val');
   const id = await agent.ask(`transactions/${win}/void`, why);
   await correct('val', win, '400');
   const shown = await as(boss, 'show', id);
   assert.match(resultOf(shown), /^cannot be applied now/);
-  for (const { stderr } of [shown, await as(boss, 'approve', id, '--reason', 'Seen')]) {
-    assert.match(stderr, /the provider has already reversed this win; see round r\n/);
-  }
+  assert.equal((await as(boss, 'approve', id, '--reason', 'Seen')).code, 1);
   assert.equal(resultOf(await as(boss, 'show', id)), 'this request moved no money');
 });
 
-test('florinctl warns the approver of a payout of a write-off, and still approves', async () => {
+test('florinctl stops the approver of a payout after a write-off', async () => {
   const win = await winner('wes');
   const payout = await hold('wes', '450');
   await play('rollbacks', 'wes', undefined, { original: win, round: undefined });
   await send('platform', 'corrections', correction('wes', '20'));
   await send('platform', 'corrections', correction('wes', '-5'));
   const id = await agent.ask(`withdrawals/${payout}/confirm`, { gateway: 'bank' });
-  for (const args of [['show', id], ['approve', id, '--reason', 'Seen', '--not-duplicate']]) {
+  for (const [expected, ...args] of [[0, 'show', id], [7, 'approve', id, '--reason', 'Seen', '--seen', 'none']]) {
     const { code, stderr } = await as(boss, ...args);
-    assert.equal(code, 0);
-    assert.match(stderr, /has written off 450.00000 EUR, and the player's corrections add up to 15.00000; ask a supervisor/);
+    assert.equal(code, expected);
+    assert.match(stderr, /a debit correction of 5\.00 EUR[^]*notice write_off: .* has written off 450\.00 EUR/);
   }
 });
 
@@ -114,7 +112,7 @@ test('a preview adds up after a withdrawal has lapsed beside a debt', async () =
   const { effects: [{ available, held, debt }] } = await send('platform', 'corrections', { ...correction('xia', '10'), dry_run: true });
   assert.deepEqual([available, held, debt].map(Number), [0, -30, -40]);
   const id = await agent.ask('corrections', correction('xia', '10'));
-  assert.equal(resultOf(await as(boss, 'show', id)), 'gives the player 10.00000 EUR');
+  assert.equal(resultOf(await as(boss, 'show', id)), 'gives the player 10.00000 EUR; 40.00000 EUR repay debt');
   await send('platform', 'corrections', correction('xia', '10'));
   assert.deepEqual(await funds('xia'), { balance: 0, available: 0, debt: 10 });
 });

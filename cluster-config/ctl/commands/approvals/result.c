@@ -4,16 +4,10 @@
  * the player bets before the approval, the effect can differ. The figures of an approved request
  * come from what it posted. They give the net change of the player's cash, bonus and held money,
  * less new debt. Withdrawals get no such sum, because it would mislead: a payout of 30 does not
- * take 30 from the player.
- *
- * The warnings never stop an approval. The search for write-offs reads one page of up to 1,000 of
- * the player's rollbacks in the withdrawal's currency. If there are more, or a read fails, the
- * warning says "not checked". */
+ * take 30 from the player. */
 #include "cluster-config/ctl/commands/approvals/result.h"
 
 #include "cluster-config/ctl/client/path.h"
-#include "cluster-config/ctl/commands/approvals/since.h"
-#include "cluster-config/ctl/commands/approvals/subject.h"
 #include "statemachine/types/money.h"
 
 /* An amount in minor units. All amounts of one currency have the same scale, so they add up without
@@ -50,23 +44,32 @@ static bool is_void(const json_t *approval)
     return is_of_type(approval, "void") || is_of_type(approval, "round_void");
 }
 
-static bool has_preview(const json_t *approval)
-{
-    return is_void(approval) || is_of_type(approval, "win_release") ||
-           is_of_type(approval, "settle") || is_of_type(approval, "correction") ||
-           is_of_type(approval, "bonus_grant");
-}
-
 /* Whether the net change of the player's funds describes the request truly. For other requests the
  * net change would mislead: a payout of 30 does not "take" 30 from the player, and a withdrawal of
  * 30 that forfeits a bonus of 20 does not take 20. */
 static bool is_told_by_sums(const json_t *approval)
 {
-    return has_preview(approval) || is_of_type(approval, "refund") ||
-           is_of_type(approval, "chargeback") || is_of_type(approval, "bonus_end");
-}
+    static const char *const types[] = {"void",
+                                        "round_void",
+                                        "win_release",
+                                        "settle",
+                                        "correction",
+                                        "bonus_grant",
+                                        "bonus_end",
+                                        "refund",
+                                        "chargeback",
+                                        "reversal",
+                                        "deposit",
+                                        "withdrawal_return",
+                                        "unallocated_assign"};
 
-/* ---- The result ---- */
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++) {
+        if (is_of_type(approval, types[i])) {
+            return true;
+        }
+    }
+    return false;
+}
 
 /* What the player gains. `change` is an element of a preview's `effects`, or of an approval's
  * `posted`. */
@@ -88,13 +91,18 @@ static json_t *describe_change(const json_t *change, bool is_posted)
                                            {"gave", "took", "lost", "got back"}};
     const char *const *verb = verbs[is_posted];
     const char *currency = ctl_text(change, "currency");
-    struct amount net = net_of(change), lost = {0};
+    struct amount net = net_of(change), lost = {0}, repaid = {0};
     char text[AMOUNT_TEXT_MAX], loss[AMOUNT_TEXT_MAX + 64] = "";
 
     add_member(&lost, 1, change, "written_off");
     if (lost.minor != 0) {
         snprintf(loss, sizeof loss, "; the casino %s %s %s", verb[lost.minor > 0 ? 2 : 3],
                  unsigned_text(lost, text), currency);
+    }
+    add_member(&repaid, -1, change, "debt");
+    if (repaid.minor > 0 && lost.minor == 0) {
+        snprintf(loss, sizeof loss, "; %s %s %s debt", unsigned_text(repaid, text), currency,
+                 is_posted ? "repaid" : "repay");
     }
     if (net.minor > 0) {
         return json_sprintf("%s the player %s %s%s", verb[0], unsigned_text(net, text), currency,
@@ -122,12 +130,34 @@ static json_t *describe_release(const json_t *approval, bool is_posted)
                         ctl_text(value, "amount"), ctl_text(value, "currency"));
 }
 
+/* Held money is in the balance already, so a cancellation adds up to zero too. */
+static json_t *describe_cancellation(const json_t *effect)
+{
+    const char *currency = ctl_text(effect, "currency");
+    char text[AMOUNT_TEXT_MAX];
+    struct amount repaid = {0};
+
+    add_member(&repaid, -1, effect, "debt");
+    return repaid.minor > 0 ? json_sprintf("gives the player %s %s back; %s %s repay debt",
+                                           ctl_text(effect, "available"), currency,
+                                           unsigned_text(repaid, text), currency)
+                            : json_sprintf("gives the player %s %s back",
+                                           ctl_text(effect, "available"), currency);
+}
+
+/* NULL for a request that sums would misdescribe. */
 static json_t *describe_changes(const json_t *approval, const json_t *changes, bool is_posted)
 {
     json_t *all = NULL;
     const json_t *each;
     size_t i;
 
+    if (is_of_type(approval, "withdrawal_cancel") && !is_posted && json_array_size(changes) > 0) {
+        return describe_cancellation(json_array_get(changes, 0));
+    }
+    if (!is_told_by_sums(approval)) {
+        return NULL;
+    }
     json_array_foreach(changes, i, each)
     {
         if (changes_nothing(each)) {
@@ -170,7 +200,7 @@ static json_t *preview(struct ctl *ctl, const json_t *approval)
     return result;
 }
 
-/* A forfeit has no preview, and play changes the funds that it takes. Never returns NULL. */
+/* For a forfeit without a preview. Play changes the funds that it takes. Never returns NULL. */
 static json_t *describe_forfeit(struct ctl *ctl, const json_t *operation)
 {
     struct ctl_reply reply = {0};
@@ -206,122 +236,9 @@ json_t *ctl_approval_result(struct ctl *ctl, const json_t *approval)
     if (!ctl_text_is(approval, "status", "pending")) {
         return json_string("this request moved no money");
     }
-    if (is_of_type(approval, "bonus_end")) {
-        return describe_forfeit(ctl, json_object_get(approval, "operation"));
-    }
-    return has_preview(approval) ? preview(ctl, approval) : NULL;
-}
+    json_t *result = preview(ctl, approval);
 
-/* ---- Warnings ---- */
-
-/* Adds up the player's entries of one `type` that follow the withdrawal request `hold`, in its
- * currency. For rollbacks the sum is what was written off, and for corrections it is the net
- * change. Returns false if the entries could not be read, or did not fit on one page. */
-static bool add_since(struct ctl *ctl, const json_t *hold, const char *type, struct amount *sum)
-{
-    char path[CTL_PATH_MAX];
-    struct ctl_reply reply = {0};
-    const json_t *entry;
-    size_t i;
-
-    if (!ctl_path_of(path, "/v1/players/", ctl_text(hold, "player"), "/transactions?limit=1000")) {
-        return false;
-    }
-    ctl_path_add(path, sizeof path, "type", type);
-    ctl_path_add(path, sizeof path, "currency", ctl_text(hold, "currency"));
-    ctl_path_add(path, sizeof path, "from", ctl_text(hold, "at"));
-    bool is_whole = ctl_consult(ctl, path, NULL, &reply) == 200 &&
-                    json_is_null(json_object_get(reply.body, "next"));
-
-    json_array_foreach(json_object_get(reply.body, "transactions"), i, entry)
-    {
-        if (ctl_number(entry, "seq") <= ctl_number(hold, "seq")) {
-            continue;
-        }
-        if (strcmp(type, "rollback") == 0) {
-            add_member(sum, 1, entry, "written_off");
-        } else if (json_object_get(entry, "net_change") != NULL) {
-            add_member(sum, 1, entry, "net_change");
-        } else {
-            bool is_debit = strncmp(ctl_text(entry, "debit"), "player:", strlen("player:")) == 0;
-
-            add_member(sum, is_debit ? -1 : 1, entry, "amount");
-        }
-    }
-    ctl_reply_release(&reply);
-    return is_whole;
-}
-
-/* `hold` is NULL if the withdrawal could not be read. */
-static void warn_of_write_off(struct ctl *ctl, const json_t *hold)
-{
-    char lost_text[AMOUNT_TEXT_MAX], corrected_text[AMOUNT_TEXT_MAX];
-    struct amount lost = {0};
-    bool is_whole = hold != NULL && add_since(ctl, hold, "rollback", &lost);
-
-    if (lost.minor > 0) {
-        struct amount corrected = {.scale = lost.scale};
-
-        is_whole &= add_since(ctl, hold, "correction", &corrected);
-        money_format(corrected.minor, corrected.scale, corrected_text);
-        ctl_fail(CTL_OK,
-                 "warning: since this withdrawal was requested, the casino has written off %s %s, "
-                 "and the player's corrections add up to %s; ask a supervisor before paying",
-                 unsigned_text(lost, lost_text), ctl_text(hold, "currency"), corrected_text);
-    }
-    if (!is_whole) {
-        ctl_fail(CTL_OK, "warning: write-offs since this withdrawal was requested: not checked");
-    }
-}
-
-static void warn_of_reversal(const json_t *entry)
-{
-    const char *round = ctl_text(entry, "round");
-    const json_t *each;
-    size_t i;
-
-    json_array_foreach(json_object_get(entry, "related"), i, each)
-    {
-        if (ctl_text_is(entry, "reversed_by", ctl_text(each, "id"))) {
-            ctl_fail(CTL_OK, "warning: %s has already reversed this %s%s%s",
-                     ctl_text_or(each, "actor", "the provider"), ctl_text(entry, "type"),
-                     round[0] != '\0' ? "; see round " : "", round);
-        }
-    }
-}
-
-static void warn_of_forfeit(struct ctl *ctl, const json_t *operation)
-{
-    json_t *result = describe_forfeit(ctl, operation);
-
-    ctl_fail(CTL_OK, "note: this forfeit now %s", json_string_value(result));
-    json_decref(result);
-}
-
-void ctl_warn_of_subject(struct ctl *ctl, const json_t *approval)
-{
-    const json_t *operation = json_object_get(approval, "operation");
-    const bool is_payout = is_of_type(approval, "withdrawal_confirm");
-    struct ctl_reply reply = {0};
-
-    if (!ctl_text_is(approval, "status", "pending")) {
-        return;
-    }
-    const bool has_subject = is_payout || is_of_type(approval, "void");
-    const json_t *subject =
-        has_subject && ctl_read_subject(ctl, operation, &reply) ? reply.body : NULL;
-
-    if (is_payout) {
-        warn_of_write_off(ctl, subject);
-    } else if (subject != NULL) {
-        warn_of_reversal(subject);
-        ctl_warn_of_bet_result(subject);
-    } else if (has_subject) {
-        ctl_fail(CTL_OK, "warning: the transaction to be voided could not be read, so a win that "
-                         "belongs to it is not listed");
-    } else if (is_of_type(approval, "bonus_end")) {
-        warn_of_forfeit(ctl, operation);
-    }
-    ctl_list_since_request(ctl, approval, subject);
-    ctl_reply_release(&reply);
+    return result == NULL && is_of_type(approval, "bonus_end")
+               ? describe_forfeit(ctl, json_object_get(approval, "operation"))
+               : result;
 }

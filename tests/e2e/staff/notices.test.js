@@ -1,0 +1,216 @@
+// The protocol of notices: `seen`, views, retries, rows and the fence. console/notices.test.js has the table.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+
+import { BUILD, startCluster } from '../support/cluster.js';
+import { moneyOf } from '../support/money.js';
+import { Stripe, payment as cardPayment } from '../support/providers/stripe.js';
+import { run } from '../support/util.js';
+import { balance, correction, hire, outcome, payment, unique } from './desk.js';
+import { addStaff } from './support.js';
+
+const codesOf = ({ body }) => body.notices?.map(({ code }) => code);
+
+async function open(options) {
+  const cluster = await startCluster({ nodes: 1, ...options });
+  after(() => cluster.stop());
+  cluster.stopsAtNotices = true;
+  const scopes = ['read', 'disputes', 'payments', 'corrections', 'bonuses', 'approve'];
+  for (const name of ['anna', 'ben']) cluster.keys[name] = await addStaff(cluster, name, { scopes });
+  const money = moneyOf(cluster);
+  async function newPlayer(amount = '100') {
+    const player = unique('p');
+    await cluster.addPlayer(player);
+    await money.send('gateway', 'deposits', payment(player, amount, `${player}-deposit`));
+    return player;
+  }
+  return { cluster, newPlayer, ...money };
+}
+
+const [now, old] = await Promise.all([open(), open({ level9: true })]);
+
+for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }] of [[10, now], [9, old]]) {
+  test(`level ${level}: seen holds for one reader, amount and set of notices, and is audited`, async () => {
+    const player = await newPlayer();
+    await send('ben', 'corrections', correction(player, '50'));
+    const request = correction(player, '49');
+    const stopped = await post('anna', 'corrections', request);
+    assert.deepEqual([stopped.status, stopped.body.code, codesOf(stopped)], [409, 'notices', ['by_hand']]);
+    const { seen } = stopped.body;
+    assert.equal(outcome(await post('ben', 'corrections', { ...request, seen })), 'notices');
+    assert.equal(outcome(await post('anna', 'corrections', { ...request, amount: '48', seen })), 'notices');
+    await update(player, { frozen: true });
+    assert.deepEqual(codesOf(await post('anna', 'corrections', { ...request, seen })), ['restricted', 'by_hand']);
+    await update(player, { frozen: false });
+    assert.equal(await balance(cluster, player), 150);
+    await send('anna', 'corrections', { ...request, seen });
+    assert.equal((await send('anna', 'corrections', request)).replayed, true);
+    assert.equal(outcome(await post('anna', 'corrections', { ...correction(player, '49'), seen })), 'notices');
+    const { actions } = await read('audit?limit=1000');
+    assert.deepEqual(actions.filter(({ call, subject }) => call === 'notices_seen' && subject === player).map(({ detail }) => detail),
+      [`notices=by_hand operation=correction id=${request.id} player=${player} provider=anna`]);
+  });
+
+  test(`level ${level}: a key without scopes is judged only if it sends seen`, async () => {
+    const player = await newPlayer();
+    assert.equal(outcome(await post('platform', 'corrections', { ...correction(player, '100'), seen: '' })), 'notices');
+    assert.equal(outcome(await post('platform', 'corrections', { ...correction(player, '100'), seen: null })), 200);
+    for (const bad of [{ seen: 1 }, { since_seq: -1 }, { since_seq: '1' }]) {
+      assert.equal(outcome(await post('anna', 'corrections', { ...correction(player, '1'), ...bad })), 'malformed');
+    }
+  });
+
+  test(`level ${level}: since_seq shows what came later, except new play`, async () => {
+    const player = await newPlayer();
+    const older = await play('bets', player, '10');
+    const view = { since_seq: (await read(`players/${player}`)).last_seq, dry_run: true };
+    assert.equal(view.since_seq, older.seq);
+    const codes = async (more) => codesOf(await post('anna', 'corrections', { ...correction(player, '7'), ...view, ...more }));
+    await play('wins', player, '3', { round: 'new', bet: (await play('bets', player, '1', { round: 'new' })).id });
+    assert.deepEqual(await codes(), []);
+    await play('wins', player, '3', { bet: older.id });
+    await send('gateway', 'deposits', payment(player, '20'));
+    assert.deepEqual(await codes(), ['since', 'since']);
+    assert.deepEqual(await codes({ since_seq: 10 ** 9 }), ['unchecked']);
+  });
+
+  test(`level ${level}: over 20 notices are counted, and each is part of seen`, async () => {
+    const player = await newPlayer();
+    for (let n = 0; n < 23; n++) await send('platform', 'corrections', correction(player, '1'));
+    const { body } = await post('anna', 'corrections', correction(player, '2'));
+    assert.deepEqual([body.notices.length, body.notices_omitted], [20, 3]);
+  });
+
+  test(`level ${level}: the retry of a payout without a player is never stopped`, async () => {
+    const player = await newPlayer();
+    const path = `withdrawals/${await hold(player, '40')}/confirm`;
+    await update(player, { status: 'blocked' });
+    const { withdrawals: [row] } = await cluster.ok('anna', 'GET', `/v1/withdrawals?player=${player}`);
+    const stopped = await post('anna', path, {});
+    assert.deepEqual([codesOf(stopped), row.notices], [['restricted'], stopped.body.notices]);
+    await send('anna', path, { seen: stopped.body.seen });
+    assert.equal((await send('anna', path, {})).replayed, true);
+  });
+
+  test(`level ${level}: a request that waits answers its retry, and stops a colleague`, async () => {
+    const [player, junior] = await Promise.all([newPlayer(), hire(cluster, '0')]);
+    const request = correction(player, '500');
+    const id = await junior.ask('corrections', request);
+    await update(player, { frozen: true });
+    assert.equal(await junior.ask('corrections', request), id);
+    assert.deepEqual(codesOf(await post('anna', 'corrections', correction(player, '5'))), ['restricted', 'waiting']);
+    assert.equal(outcome(await post('anna', `approvals/${id}/approve`, { reason: 'ok' })), 'notices');
+    const { status, seen } = await cluster.ok('anna', 'GET', `/v1/approvals/${id}`);
+    assert.equal(status, 'pending');
+    await send('anna', `approvals/${id}/approve`, { reason: 'ok', seen });
+    await send('anna', `approvals/${id}/approve`, { reason: 'ok' });
+    assert.equal(await balance(cluster, player), 600);
+  });
+
+  test(`level ${level}: of simultaneous corrections, one is booked`, async () => {
+    for (let n = 0; n < 5; n++) {
+      const player = await newPlayer();
+      const all = await Promise.all(['anna', 'ben', 'anna', 'ben'].map((who) => post(who, 'corrections', correction(player, '80'))));
+      assert.deepEqual(all.map(outcome).sort(), [200, 'notices', 'notices', 'notices']);
+    }
+  });
+
+  test(`level ${level}: a round shows the win that names its bet under another round, and is not paid again`, async () => {
+    const player = await newPlayer();
+    const bet = await play('bets', player, '10');
+    const win = await play('wins', player, '30', { round: 'other', bet: bet.id });
+    const round = await read(`rounds/r?provider=demo&player=${player}`);
+    assert.deepEqual([Number(round.won), round.lifecycle, round.wins_elsewhere.map(({ id }) => id)], [30, 'settled', [win.id]]);
+    const settle = { ...correction(player, '30'), provider: 'demo', total_win: '30', if_seq: round.last_seq };
+    assert.equal(outcome(await post('anna', 'rounds/r/settle', settle)), level === 10 ? 'already_settled' : 'notices');
+  });
+
+  test(`level ${level}: a requester ${level === 10 ? 'can' : 'cannot'} take a request back`, async () => {
+    const [player, junior, other] = await Promise.all([newPlayer(), ...[1, 2].map(() => hire(cluster, '0', { scopes: ['corrections'] }))]);
+    const id = await junior.ask('corrections', correction(player, '500'));
+    assert.equal(outcome(await other.reject(id)), 'forbidden');
+    assert.equal(outcome(await junior.reject(id)), level === 10 ? 200 : 'forbidden');
+  });
+}
+
+test('a write-off since the withdrawal stops its payout, also after the raise', async () => {
+  const { cluster, newPlayer, post, send, play, hold } = await open({ level9: true });
+  const player = await newPlayer('10');
+  const win = await play('wins', player, '500');
+  const id = await hold(player, '450');
+  await send('provider', 'rollbacks', { id: unique('u'), player, currency: 'EUR', original: win.id });
+  const texts = async () => (await post('anna', `withdrawals/${id}/confirm`, {})).body.notices.map(({ code, text }) => `${code}: ${text}`);
+  const expected = [
+    'write_off: Since this withdrawal was requested, the casino has written off 440.00 EUR that it could not take back from the player.'];
+  assert.deepEqual(await texts(), expected);
+  await cluster.ctlOk('cluster', 'upgrade', '--yes', '--without-sessions', 'demo');
+  await send('gateway', 'deposits', payment(player, '5'));
+  assert.deepEqual(await texts(), expected);
+});
+
+test('the rows of a payment and a held win name the request that waits', async () => {
+  const { cluster, newPlayer, post, read, play } = now;
+  const [player, junior, cards] = await Promise.all([newPlayer(), hire(cluster, '0'), new Stripe(cluster, 'cards').create()]);
+  await cards.deliver(cardPayment('pi_1', 'nobody', 60_00));
+  const assignment = await junior.ask('unallocated/pi_1/assign', { gateway: 'cards', player });
+  assert.deepEqual((await read('unallocated')).payments[0].waiting, { approval: assignment, type: 'unallocated_assign', requested_by: junior.principal });
+  assert.deepEqual(codesOf(await post('anna', 'unallocated/pi_1/refund', { gateway: 'cards' })), ['waiting']);
+
+  const winner = await newPlayer();
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+  const release = await junior.ask(`wins/${(await play('wins', winner, '2000')).id}/release`, { provider: 'demo' });
+  assert.equal((await read(`held-wins?player=${winner}`)).wins[0].waiting.approval, release);
+});
+
+test('a preview of a payment changes nothing, and a gateway has none', async () => {
+  const { newPlayer, post, send, hold, funds } = now;
+  const player = await newPlayer();
+  const id = await hold(player, '100');
+  await send('gateway', 'chargebacks', { ...payment(player, '70'), original: `${player}-deposit` });
+  const before = await funds(player);
+  const { effects: [{ available, debt }] } = await send('anna', `withdrawals/${id}/cancel`, { dry_run: true });
+  assert.deepEqual([Number(available), Number(debt)], [30, -70]);
+  assert.equal(outcome(await post('anna', `withdrawals/${id}/confirm`, { dry_run: true })), 'player_in_debt');
+  assert.equal(outcome(await post('gateway', `withdrawals/${id}/cancel`, { dry_run: true })), 'malformed');
+  assert.deepEqual(await funds(player), before);
+  await send('gateway', `withdrawals/${id}/cancel`, {}); // the previewed confirmation has left no mark
+});
+
+test('a refused payout reaches the ledger before its notices, so that its hold is kept', async () => {
+  const { newPlayer, post, hold, lock } = now;
+  const player = await newPlayer();
+  const id = await hold(player, '40');
+  await lock(player, true);
+  assert.equal(outcome(await post('anna', `withdrawals/${id}/confirm`, {})), 'withdrawals_locked');
+  assert.equal(outcome(await post('ben', `withdrawals/${id}/cancel`, {})), 'confirmation_waiting');
+});
+
+test('a key without the scope read is stopped, but learns no entry', async () => {
+  const { cluster, newPlayer } = now;
+  const [player, agent] = await Promise.all([newPlayer(), hire(cluster, '1000', { scopes: ['corrections'] })]);
+  const { notices } = (await agent.post('corrections', { ...correction(player, '5'), since_seq: 0 })).body;
+  assert.deepEqual(notices.map(Object.keys), [['code', 'stops', 'text']]);
+  assert.doesNotMatch(notices[0].text, /100|deposit/);
+});
+
+test('refusals name the cause that applies', async () => {
+  const { newPlayer, post, send, terms, hold } = now;
+  const [debtor, keen] = await Promise.all([newPlayer(), newPlayer()]);
+  await hold(debtor, '100');
+  await send('gateway', 'chargebacks', { ...payment(debtor, '70'), original: `${debtor}-deposit` });
+  assert.match((await post('platform', 'bonuses', terms(debtor, '5'))).body.detail, /A player in debt gets no bonus/);
+  for (let n = 0; n < 64; n++) await hold(keen, '1');
+  assert.match((await post('platform', 'withdrawals', payment(keen, '1'))).body.detail, /already has 64 pending withdrawals/);
+});
+
+test('at a terminal, florinctl goes on only after yes', async () => {
+  const { cluster, newPlayer } = now;
+  const player = await newPlayer();
+  const command = `${join(BUILD, 'florinctl')} correction add ${unique('c')} ${player} EUR 100 --reason ticket`;
+  const typing = (input) => run('script', ['-qec', command, '/dev/null'], { env: cluster.env, input });
+  const declined = await typing('y\n');
+  assert.match(declined.stdout, /notice same_amount: bank has already booked a deposit of 100\.00 EUR.*Type yes.*add --seen [0-9a-f]{12}/s);
+  assert.deepEqual([declined.code, await balance(cluster, player)], [7, 100]);
+  assert.deepEqual([(await typing('yes\n')).code, await balance(cluster, player)], [0, 200]);
+});
