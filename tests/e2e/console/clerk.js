@@ -36,7 +36,7 @@ async function readRestrictions(cluster, id) {
 }
 
 export class Clerk {
-  /** What the screen said after each step: warned, unknown, stale, repeat, waiting, refused, discarded or success. */
+  /** What the screen said after each step: warned, unknown, stopped, stale, repeat, waiting, refused or success. */
   outcomes = [];
 
   /** @param {Ticket} ticket */
@@ -101,7 +101,7 @@ export class Clerk {
   async readOutcome() {
     const answer = this.tab.page.locator('.toasts .notice, dialog[open] > .slot .notice, dialog[open]:not(:has(.primary)) .notice').first();
     const [isGood, text] = await answer.evaluate((notice) => [notice.matches('.good'), notice.textContent]);
-    const signs = { unknown: /outcome is unknown/, stale: /changed (since|in the meantime)/, repeat: /already|done before/, waiting: /No money has moved yet/ };
+    const signs = { unknown: /outcome is unknown/, stopped: /there are new notices/, stale: /changed (since|in the meantime)/, repeat: /already|done before/, waiting: /No money has moved yet/ };
     return isGood ? 'success' : Object.keys(signs).find((name) => signs[name].test(text)) ?? 'refused';
   }
 
@@ -113,10 +113,5 @@ export class Clerk {
       await tab.button('Resolve').click();
     }
     await this.confirm();
-    if (this.outcomes.at(-1) === 'stale' && await tab.button('Discard…').count() > 0) {
-      await tab.button('Discard…').click();
-      await tab.button('Discard request').click();
-      this.outcomes.push('discarded');
-    }
   }
 }

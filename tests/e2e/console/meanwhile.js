@@ -2,26 +2,68 @@
 /** @import {Clerk} from './clerk.js' */
 /** @import {Ticket} from './tickets.js' */
 import { correction, payment } from '../staff/desk.js';
+import { SEND, WORK } from '../staff/work.js';
 import { moneyOf } from '../support/money.js';
+import { payment as cardPayment } from '../support/providers/stripe.js';
 
 /**
  * @typedef {object} Event
  * @property {(ticket: Ticket) => unknown} suits
  * @property {(player: string) => Promise<unknown>} [setUp] Leaves the balance as it is.
  * @property {(player: string, colleague: Clerk) => Promise<unknown>} happen
+ * @property {(player: string) => Promise<unknown>} [afterwards] What the colleague does once the clerk has finished.
  * @property {boolean} [finishes] The ticket is then paid, if not by the clerk then by the colleague.
  * @property {boolean} [pays] The player gets money that the ticket may be about.
  * @property {boolean} [needsNoCare] The laws hold even if the approver ignores every warning.
+ * @property {boolean} [isEarlier] It happens before the clerk looks, and the page does not point it out.
+ * @property {boolean} [needsView] Only a view tells it from the ticket's other entries, and florinctl has none.
+ * @property {boolean} [isAlwaysDrawn] Every ticket that it suits meets it in every round.
  * @property {boolean} [isHarmless] It is no reason to stop the clerk.
  */
 
 /** The id of the correction or deposit that settles a ticket in the clerk's place. */
 export const otherRouteOf = (player) => `${player}-otherwise`;
 
-/** @returns {Record<string, Event>} */
-export function eventsOf(cluster) {
+/** The number of times that each frozen or blocked player's ticket had been paid by then. */
+export const paidWhenRestricted = new Map();
+
+/**
+ * @param {object} cards A Stripe gateway of that name.
+ * @returns {Record<string, Event>}
+ */
+export function eventsOf(cluster, cards) {
   const { post, send, read, update, money, play, funds } = moneyOf(cluster);
+  const earlierWin = (round) => ({
+    suits: ({ paysWin }) => paysWin,
+    happen: (player, { ticket }) => play('wins', player, ticket.worth, { id: otherRouteOf(player), bet: player, round }),
+    finishes: true,
+    isEarlier: true,
+    isAlwaysDrawn: true,
+  });
+  const restriction = (change) => ({
+    suits: ({ work, worth }) => work && worth > 0,
+    async happen(player, { ticket }) {
+      await update(player, { ...change, reason: 'Fraud' });
+      paidWhenRestricted.set(player, await ticket.paid(player));
+    },
+    isAlwaysDrawn: true,
+  });
   return {
+    'its win': earlierWin('r'),
+    'its win under another round': earlierWin('another'),
+    'a freeze': restriction({ frozen: true }),
+    'a block': { ...restriction({ status: 'blocked' }), isAlwaysDrawn: false },
+    'an unallocated payment': {
+      suits: ({ paysDeposit }) => paysDeposit,
+      async happen(player, { ticket }) {
+        await update(player, { frozen: true });
+        await cards.deliver(cardPayment(`pi_${player}`, player, ticket.worth * 100));
+        await update(player, { frozen: false });
+      },
+      afterwards: (player) => SEND.api(cluster, 'ben', WORK.assign(player, `pi_${player}`)),
+      pays: true,
+      isAlwaysDrawn: true,
+    },
     'a colleague': {
       suits: () => true,
       happen: async (_, colleague) => await colleague.look() && await colleague.review() && colleague.confirm(),
@@ -32,16 +74,17 @@ export function eventsOf(cluster) {
       async happen(player, { ticket }) {
         const { approvals } = await read(`approvals?player=${player}&principal=anna`);
         if (approvals.length > 0 || await ticket.paid(player) > 0) return;
-        await send('ben', 'corrections', correction(player, ticket.worth, otherRouteOf(player)));
+        await post('ben', 'corrections', correction(player, ticket.worth, otherRouteOf(player)));
       },
       finishes: true,
       pays: true,
     },
     'a late deposit': {
-      suits: ({ worth }) => worth > 0,
+      suits: ({ worth, isQueued }) => worth > 0 && !isQueued, // a queue shows no player, so its view begins with the dialog
       async happen(player, { ticket }) {
         if (await ticket.paid(player) === 0) await send('gateway', 'deposits', payment(player, ticket.worth, otherRouteOf(player)));
       },
+      needsView: true,
       finishes: true,
       pays: true,
     },

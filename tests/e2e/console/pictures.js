@@ -50,6 +50,12 @@ async function addWinner(player) {
 
 const save = (page, name, options) => page.screenshot({ path: join(ROOT, 'docs/images', `${name}.png`), ...options });
 
+async function saveDialog({ page, dialog }, name) {
+  await page.mouse.move(0, 0);
+  const { x, y, width, height } = await dialog.boundingBox();
+  await save(page, name, { clip: { x: x - 32, y: y - 32, width: width + 64, height: height + 64 } });
+}
+
 try {
   const clock = fakeClock(cluster, (1 - DAYS) * DAY_S);
   await cluster.start();
@@ -68,9 +74,16 @@ try {
   await support.page.setViewportSize({ width: 1366, height: 768 });
   await support.open('transaction', { id: win.id, provider: 'demo' });
   await (await support.prepare('Void win', { Reason: 'Ticket 4711' })).waitFor();
-  await support.page.mouse.move(0, 0);
-  const { x, y, width, height } = await support.dialog.boundingBox();
-  await save(support.page, 'void', { clip: { x: x - 32, y: y - 32, width: width + 64, height: height + 64 } });
+  await saveDialog(support, 'void');
+
+  await cluster.addPlayer('player-2002');
+  await send('gateway', 'deposits', fields('deposit', 'player-2002', 50, { gateway: 'bank' }));
+  await send('platform', 'corrections', fields('ticket', 'player-2002', 49, { reason: 'Ticket 4690: deposit not credited' }));
+  cluster.keys.finance = await addStaff(cluster, 'finance', { scopes: ['read', 'corrections'] });
+  const finance = await openTab(browser, cluster.nodes[0], 'finance');
+  await finance.open('player', { id: 'player-2002' });
+  await (await finance.prepare('Post correction', { Amount: '50', Reason: 'Ticket 4712' })).waitFor();
+  await saveDialog(finance, 'notices');
 
   await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
   await playRound('player-2001', 5, 1250, 'harbour-nights');

@@ -1,5 +1,6 @@
 // The work that two-people.test.js hands to its staff: the console's actions on a player.
 import { correction, hire, payment, unique } from '../staff/desk.js';
+import { WORK } from '../staff/work.js';
 import { DAY_MS, moneyOf } from '../support/money.js';
 import { payment as cardPayment } from '../support/providers/stripe.js';
 import { Refusal } from '../support/stand-ins/stand-in.js';
@@ -12,10 +13,13 @@ import { otherRouteOf } from './meanwhile.js';
  * @property {string} [ruleSet] The player is created with it.
  * @property {(player: string) => Promise<unknown>} [setUp] The player starts with 1,000 EUR.
  * @property {(player: string) => [string, object]} [page] By default, the player's.
+ * @property {(player: string) => import('../staff/work.js').Work} [work] The same through the API or florinctl.
  * @property {boolean} [isQueued] The page is a queue, and the button is in the player's row.
  * @property {boolean} [lacksRound] Its bet has no round, and has the player's id as its own.
  * @property {(player: string) => Promise<number>} [paid] How often the ticket's money has moved.
  * @property {string} [worth] A correction of this amount settles the ticket too. So does a deposit, if it is positive.
+ * @property {boolean} [paysWin] It is the missing win of the bet with the player's id, in the round r.
+ * @property {boolean} [paysDeposit] It may be about a deposit that has not reached the player.
  * @property {RegExp} [shown] The ticket's entry or waiting request, on the page.
  * @property {boolean} [paysOut] After a success, the clerk sends money at the gateway.
  * @property {string} [topic] The kind of restriction that the ticket changes.
@@ -74,7 +78,8 @@ function moneyTickets(cluster, cards, studio, junior) {
     page: (player) => ['unallocated', { id: `pi_${player}`, gateway: 'cards' }],
   };
   return {
-    correction: { ...credit, form: { Amount: '80', Reason }, shown: /Correction.*80\.00/, worth: '80', isDaily: true },
+    correction: { ...credit, form: { Amount: '80', Reason }, shown: /Correction.*80\.00/, worth: '80', isDaily: true, paysDeposit: true,
+      work: (player) => WORK.correction(player, '80') },
     'large correction': { ...credit, form: { Amount: '80000', Reason }, shown: /Correction.*80,000\.00/ },
     bonus: { button: 'Grant bonus', form: { Amount: '25', Wagering: '5', Reason }, shown: /25\.00/, worth: '25', paid: entries('bonus_grant') },
     forfeit: { button: 'Forfeit', form: { Reason }, setUp: (player) => send('platform', 'bonuses', terms(player, '25')), paid: entries('bonus_end') },
@@ -84,10 +89,10 @@ function moneyTickets(cluster, cards, studio, junior) {
       shown: /slot-a/,
       paid: async (player) => (await read(`players/${player}/free-rounds`)).free_rounds.length,
     },
-    'retry of free rounds': { button: 'Retry', setUp: unconfirmedRounds, worth: '1', paid: (player) => studio.setsOf(player).length },
+    'retry of free rounds': { button: 'Retry', setUp: unconfirmedRounds, paid: (player) => studio.setsOf(player).length },
     'end of free rounds': { button: 'Cancel', form: {}, setUp: (player) => send('platform', 'free-rounds', freeRounds(player)) },
     withdrawal: { button: 'Create withdrawal', form: { Amount: '70', Gateway: 'bank' }, shown: /70\.00/, paid: entries('withdrawal') },
-    payout: { ...payout, setUp: hold, isDaily: true },
+    payout: { ...payout, setUp: hold, isDaily: true, work: (player) => WORK.confirm(player, player) },
     'queued payout': { ...payout, ...inQueue('withdrawals'), button: 'Confirm', setUp: hold },
     'large payout': { ...payout, setUp: (player) => deposit(player, unique('d'), '80000').then(() => hold(player, '80000')) },
     'late payout': {
@@ -119,10 +124,12 @@ function moneyTickets(cluster, cards, studio, junior) {
       form: { Reason },
       setUp: (player) => ofStray.setUp(player).then(() => send('platform', `unallocated/pi_${player}/refund`, { gateway: 'cards' })),
     },
-    approval: { ...ofRequest, button: 'Approve', worth: '80', paid: entries('correction') },
+    approval: { ...ofRequest, button: 'Approve', worth: '80', paid: entries('correction'), paysDeposit: true,
+      work: (player) => WORK.approve(requests.get(player)) },
     rejection: { ...ofRequest, button: 'Reject' },
     release: { ...ofWin, button: 'Release win', worth: '2000', paid: entries('win_release') },
-    'queued release': { ...ofWin, ...inQueue('held-wins'), button: 'Release', worth: '2000', paid: entries('win_release'), isDaily: true },
+    'queued release': { ...ofWin, ...inQueue('held-wins'), button: 'Release', worth: '2000', paid: entries('win_release'), isDaily: true,
+      work: (player) => WORK.release(player, player) },
     void: { ...ofWin, button: 'Void win', paid: voids },
     'stuck bet': { ...ofRound, button: 'Void bet', page: atProvider, worth: '10', paid: voids, isDaily: true },
     'stuck bet without a round': {
@@ -135,7 +142,8 @@ function moneyTickets(cluster, cards, studio, junior) {
       paid: voids,
       isDaily: true,
     },
-    'missing win': { ...ofRound, button: 'Pay missing win', form: { Amount: '40', Reason }, worth: '40', paid: entries('settle') },
+    'missing win': { ...ofRound, button: 'Pay missing win', form: { 'Total win': '40', Reason }, worth: '40', paid: entries('settle'),
+      paysWin: true, work: (player) => WORK.settle(player, 'r', '40', '40') },
     'final win': { ...ofRound, button: 'Mark win final', setUp: (player) => bet(player).then(() => settle(player, 'r', '40')) },
     'failed round': { ...ofRound, button: 'Void round', worth: '10', paid: voids },
     'lost round': { ...ofRound, button: 'Close round' },

@@ -1,6 +1,6 @@
-// Two people work on one player, each in a browser, while tabs age, connections fail, requests
-// wait for approval, and providers, gateways and back ends go on.
-// The players live on two shards. Seven laws hold:
+// Two people work on one player, in a browser, through the API or with florinctl, while tabs age,
+// connections fail, requests wait for approval, and providers, gateways and back ends go on.
+// The players live on two shards. Eight laws hold:
 //
 // 1. A ticket is paid at most once, by whichever route.
 // 2. At most one clerk is told to pay a payout.
@@ -9,15 +9,18 @@
 // 5. No clerk is told to pay a payout that was booked after the rollback of a spent win.
 // 6. A retry finds the request that was booked.
 // 7. Metadata stops no clerk.
+// 8. No ticket is paid after a freeze or block that the clerk has not seen.
 //
 // SEED chooses the draw. Each round has every ticket once, and the daily ones with every event. An event
 // that pays the player also meets each daily ticket in every pause. In six rounds, a daily ticket meets
-// each event with every mishap. In thirty-six, every ticket does.
+// each event with every mishap. In forty-two, every ticket does. A ticket with `work` also meets each event
+// with every mishap through the API, and with one through florinctl. ROUTES=console leaves those out.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { euros, payment } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
+import { WORK } from '../staff/work.js';
 import { moneyOf } from '../support/money.js';
 import { Beexar } from '../support/providers/beexar.js';
 import { Stripe } from '../support/providers/stripe.js';
@@ -25,12 +28,14 @@ import { startShards } from '../support/shards.js';
 import { ROUNDS_STAND_INS } from '../support/stand-ins/free-rounds.js';
 import { seededRandom } from '../support/util.js';
 import { Clerk } from './clerk.js';
-import { eventsOf, otherRouteOf } from './meanwhile.js';
+import { eventsOf, otherRouteOf, paidWhenRestricted } from './meanwhile.js';
 import { launchBrowser, openTab } from './support.js';
 import { ALLOWANCE, JUNIOR, openTickets } from './tickets.js';
+import { Typist } from './typist.js';
 
 const SEED = process.env.SEED ?? 1;
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
+const ROUTES = (process.env.ROUTES ?? 'console,api,florinctl').split(',');
 const random = seededRandom(SEED);
 
 /** Lists its games as having free rounds, because the console would otherwise warn. */
@@ -44,12 +49,14 @@ class Studio extends ROUNDS_STAND_INS.beexar {
 
 const site = await startShards(2, { nodes: 1 });
 const cluster = site.home;
+cluster.stopsAtNotices = true;
 const { post, send, read } = moneyOf(cluster);
 const studio = await new Studio(new Beexar(cluster, 'acme')).start();
 const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), site.stop(), studio.stop()]));
-const tickets = await openTickets(cluster, await new Stripe(cluster, 'cards').create(), studio);
-const EVENTS = eventsOf(cluster);
+const cards = await new Stripe(cluster, 'cards').create();
+const tickets = await openTickets(cluster, cards, studio);
+const EVENTS = eventsOf(cluster, cards);
 const scopes = ['read', 'players', 'compliance', 'disputes', 'payments', 'bonuses', 'corrections', 'approve'];
 const staffTabs = await Promise.all(['anna', 'ben'].map(async (name) => {
   cluster.keys[name] = await addStaff(cluster, name, { scopes, allowance: euros(ALLOWANCE) });
@@ -109,6 +116,11 @@ const MISHAPS = {
 /** The mishaps that can last for hours or days. */
 const PAUSES = ['an open form', 'a waiting request'];
 
+const eventsFor = (ticket) => Object.keys(EVENTS).filter((name) => EVENTS[name].suits(ticket));
+
+const episodeOf = (route, ticket, event, mishap, other = ticket) =>
+  ({ route, ticket, event, mishap, other, later: random.int(2) === 0, shard: ['home', 's2'][random.int(2)] });
+
 /**
  * The mishaps of an event take turns, from ticket to ticket and from round to round. So the daily
  * tickets together meet an event with every mishap in one round, whatever the seed.
@@ -117,7 +129,7 @@ function drawEpisodes() {
   const mishaps = Object.keys(MISHAPS);
   const firstTurns = Object.keys(EVENTS).map((name) => [name, random.int(mishaps.length)]);
   const round = tickets.toSorted((a, b) => Boolean(b.isDaily) - Boolean(a.isDaily)).flatMap((ticket, place) => {
-    const suitable = Object.keys(EVENTS).filter((name) => EVENTS[name].suits(ticket));
+    const suitable = eventsFor(ticket).filter((name) => !EVENTS[name].isAlwaysDrawn);
     return Array(ticket.isDaily ? suitable.length : 1).fill({
       ticket,
       event: deckOf(suitable),
@@ -129,14 +141,29 @@ function drawEpisodes() {
   return Array(ROUNDS).fill(round).flat().flatMap((deck) => {
     const [{ ticket }, event] = [deck, deck.event()];
     const drawn = new Set([mishaps[deck.turns[event]++ % mishaps.length], ...ticket.isDaily && EVENTS[event].pays ? PAUSES : []]);
-    return [...drawn].map((mishap) =>
-      ({ ticket, event, mishap, other: deck.other(), later: random.int(2) === 0, shard: ['home', 's2'][random.int(2)] }));
+    return [...drawn].map((mishap) => episodeOf('console', ticket, event, mishap, deck.other()));
   });
 }
 
+/** The episodes of the tickets that every route can do. */
+function drawAllRoutes() {
+  const mishaps = Object.keys(MISHAPS);
+  return Array(ROUNDS).fill(tickets.filter(({ work }) => work)).flat().flatMap((ticket) => eventsFor(ticket).flatMap((event) => {
+    const { isAlwaysDrawn, isEarlier, needsView } = EVENTS[event];
+    const drawn = {
+      api: mishaps,
+      florinctl: [needsView && !ticket.paysDeposit ? 'a waiting request' : random.pick(mishaps)],
+      console: isAlwaysDrawn ? new Set([random.pick(mishaps), ...isEarlier || !ticket.isDaily ? [] : ['a waiting request']]) : [],
+    };
+    return Object.entries(drawn).flatMap(([route, each]) => [...each].map((mishap) => episodeOf(route, ticket, event, mishap)));
+  }));
+}
+
 /** Anna obeys the screen: she approves the trainee's request, unless she is warned. */
-async function decide({ approval: id, player }, { needsNoCare }) {
-  const approver = new Clerk(staffTabs[0], { button: 'Approve', form: { Reason: 'Checked' }, page: () => ['approval', { id }] }, player);
+async function decide({ approval: id, player }, route, { needsNoCare }) {
+  const approver = route === 'console'
+    ? new Clerk(staffTabs[0], { button: 'Approve', form: { Reason: 'Checked' }, page: () => ['approval', { id }] }, player)
+    : new Typist(cluster, route, 'anna', { work: () => WORK.approve(id) }, player);
   if (await approver.look() && await approver.review()) await approver.confirm();
   for (const outcome of approver.outcomes) reached.add(`approver: ${outcome}`);
   if (!needsNoCare) await post('anna', `approvals/${id}/reject`, { reason: 'Warned' });
@@ -162,9 +189,11 @@ async function checkLaws({ ticket, event, mishap }, player, [anna, ben]) {
   const byId = (wanted) => entries.find(({ id }) => id === wanted);
 
   if (ticket.paid) {
-    const times = await ticket.paid(player) + Number(byId(otherRouteOf(player)) !== undefined);
+    const times = await ticket.paid(player) + Number(byId(otherRouteOf(player)) !== undefined) +
+      Number(ticket.paysDeposit === true && entries.some(({ gateway }) => gateway === 'cards'));
     assert.ok(finishes || isHarmless ? times === 1 : times <= 1, `the ticket was paid ${times} times`);
   }
+  if (paidWhenRestricted.has(player)) assert.equal(await ticket.paid(player), paidWhenRestricted.get(player), 'the ticket was paid after the restriction');
   if (ticket.paysOut) assert.ok(!(await isToldToPay(anna) && await isToldToPay(ben)), 'both clerks were told to pay');
 
   const win = entries.find(({ id }) => id === `${player}-late` && !entries.some(({ original }) => original === id));
@@ -175,18 +204,19 @@ async function checkLaws({ ticket, event, mishap }, player, [anna, ben]) {
   assert.ok(!(anna.outcomes.includes('success') && isAfter(spent, isOrder)), 'a payout followed a debt');
   if (spent) reached.add('debt');
 
-  assert.ok(!(mishap === 'a lost response' && anna.outcomes.includes('discarded')), 'a booked request was called not booked');
+  assert.ok(!(mishap === 'a lost response' && anna.outcomes.includes('stopped')), 'a booked request was called not booked');
 
-  // An update whose response was lost is itself news.
-  if (isHarmless && (ticket.paid || mishap !== 'a lost response')) assert.ok(!anna.outcomes.includes('stale'), 'metadata stopped the clerk');
+  // An update whose response was lost has itself outdated the page.
+  if (isHarmless && (ticket.paid || mishap !== 'a lost response')) assert.ok(!['stale', 'stopped'].some((each) => anna.outcomes.includes(each)), 'metadata stopped the clerk');
 }
 
 /** So that an episode that fails half way does not fail the next ones. */
 const forgetRequest = (tab) => tab.page.evaluate(async () => (await import('./lib/outbox.js')).discardUnresolved());
 
-for (const [number, episode] of drawEpisodes().entries()) {
-  const { ticket, event, mishap, other, later, shard } = episode;
-  test(`seed ${SEED}: ${ticket.name} with ${mishap} and ${event === 'a colleague' ? `a colleague’s ${other.name}` : event}`, async (t) => {
+for (const [number, episode] of [...drawEpisodes(), ...drawAllRoutes()].entries()) {
+  const { route, ticket, event, mishap, other, later, shard } = episode;
+  if (!ROUTES.includes(route)) continue;
+  test(`seed ${SEED}, ${route}: ${ticket.name} with ${mishap} and ${event === 'a colleague' ? `a colleague’s ${other.name}` : event}`, async (t) => {
     const player = `p${number}`;
     await send('platform', 'players', { id: player, shard, rule_set: ticket.ruleSet });
     await send('gateway', 'deposits', payment(player, '1000'));
@@ -194,11 +224,15 @@ for (const [number, episode] of drawEpisodes().entries()) {
     await ticket.setUp?.(player);
     const isTrainees = mishap === 'a waiting request' && !ticket.needsFullKey;
     const tabs = ticket.needsFullKey ? fullTabs : [isTrainees ? traineeTab : staffTabs[0], staffTabs[1]];
-    t.after(() => Promise.all(tabs.map(forgetRequest)));
-    const [anna, ben] = [new Clerk(tabs[0], ticket, player), new Clerk(tabs[1], other, player)];
+    if (route === 'console') t.after(() => Promise.all(tabs.map(forgetRequest)));
+    const [anna, ben] = route === 'console' ? [new Clerk(tabs[0], ticket, player), new Clerk(tabs[1], other, player)]
+      : [isTrainees ? 'carl' : 'anna', 'ben'].map((who) => new Typist(cluster, route, who, ticket, player));
+    const { happen, isEarlier, afterwards } = EVENTS[event];
+    if (isEarlier) await happen(player, ben);
     assert.ok(await anna.look(), `the page does not offer “${ticket.button}”`);
-    await MISHAPS[mishap](anna, () => EVENTS[event].happen(player, ben), later);
-    if (isTrainees && anna.approval) await decide(anna, EVENTS[event]);
+    await MISHAPS[mishap](anna, async () => isEarlier || happen(player, ben), later);
+    if (isTrainees && anna.approval) await decide(anna, route, EVENTS[event]);
+    await afterwards?.(player);
     await approveAll(player);
 
     t.diagnostic(`Anna: ${anna.outcomes.join(', ')}. Ben: ${ben.outcomes.join(', ') || 'nothing to do'}.`);
@@ -209,6 +243,7 @@ for (const [number, episode] of drawEpisodes().entries()) {
 }
 
 test('the episodes have reached each safeguard', () => {
-  const wanted = ['success', 'warned', 'unknown', 'stale', 'repeat', 'discarded', 'debt', 'approver: success', 'approver: warned'];
+  const wanted = ['success', 'warned', 'unknown', 'stale', 'stopped', 'repeat', 'debt', 'approver: success', 'approver: warned',
+    ...ROUTES.filter((route) => route !== 'console').flatMap((route) => [`${route}: success`, `${route}: stopped`])];
   assert.deepEqual(wanted.filter((outcome) => !reached.has(outcome)), []);
 });

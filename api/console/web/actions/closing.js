@@ -1,10 +1,12 @@
 // Closing an account, and erasing its records.
-/** @import {Player} from '../lib/types.js' */
+/** @import {Approval, Balance, Player, Row} from '../lib/types.js' */
+import { formatMoney, isZero, negate, sum } from '../lib/amount.js';
+import { get, path } from '../lib/api.js';
 import { forfeitWarnings } from '../lib/bonus.js';
-import { readWaitingRequests } from '../lib/marks.js';
 import { href } from '../lib/router.js';
 import { session } from '../lib/session.js';
 import { operationName } from '../lib/text.js';
+import { distinct } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
 import { perform } from '../ui/dialog.js';
 import { warningNotice } from '../ui/effects.js';
@@ -21,6 +23,37 @@ const ERRORS = { compliance_lock: 'Compliance has locked this player’s withdra
 
 /** @param {Player} player */
 const detailNames = ({ metadata = {} }) => Object.keys(metadata);
+
+/**
+ * @param {string} player
+ * @returns {Promise<Approval[]>}
+ */
+const readWaitingRequests = async (player) => (await get('/approvals', { player, limit: 1000 })).approvals;
+
+/** @param {Player} player */
+async function fundsWarnings({ id }) {
+  /** @type {{balances: Balance[]}} */
+  const { balances } = await get(path`/players/${id}/balances`);
+  return balances.flatMap(({ balance, available = balance, debt = '0', currency }) => {
+    const held = sum([balance, negate(available)]);
+    return [
+      !isZero(balance) && `The player still has ${formatMoney(balance, currency)}` +
+        `${isZero(held) ? '' : `, of which ${formatMoney(held, currency)} is held`}. Closing pays nothing out.`,
+      !isZero(debt) && `The player owes ${formatMoney(debt, currency)}. A closed account takes no deposit that could repay it.`,
+    ];
+  });
+}
+
+/** @param {Player} player The reports may be off, and that must not stop the closing. */
+async function openRoundWarning({ id }) {
+  /** @type {{rows?: Row[]}} */
+  const { rows } = await get('/reports/exceptions', { player: id, kind: 'stuck_round', stuck_after_s: 0, limit: 4 }).catch(() => ({}));
+  if (!rows) return 'Whether the player has open rounds could not be read.';
+  return rows.length > 0 && {
+    text: 'The player has bets without a result. Their wins are still paid into the closed account.',
+    links: rows.map(({ round, provider }) => ({ text: round, href: href('round', { id: round, provider, player: id }) })),
+  };
+}
 
 /**
  * Its approval could give money to an account whose owner can no longer be told.
@@ -44,7 +77,7 @@ const closeAccount = (player) => perform({
   fields: reasonField(),
   prepare: async ({ reason }) => ({
     ...update(player, { status: 'closed', keep_records: true, reason }),
-    warnings: await forfeitWarnings(player.id, () => true),
+    warnings: distinct((await Promise.all([fundsWarnings(player), openRoundWarning(player), forfeitWarnings(player.id, () => true)])).flat()),
   }),
 });
 

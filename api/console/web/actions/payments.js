@@ -4,13 +4,15 @@ import { atScaleOf, editableAmount, formatMoney, negate, parseAmount, sum, toUni
 import { get, path } from '../lib/api.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { findPlayer, playerText } from '../lib/find-player.js';
+import { readRowWarnings } from '../lib/notices.js';
 import { describe, readSubject } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
 import { CHECK_FIRST } from '../lib/repeats.js';
 import { label } from '../lib/text.js';
 import { Obstacle, actionWarnings, resolvedWarning } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
-import { warningNotice } from '../ui/effects.js';
+import { noticeList, warningNotice } from '../ui/effects.js';
 import {
   amountField, checkbox, currencyField, field, input, reasonField, select,
 } from '../ui/form.js';
@@ -87,7 +89,7 @@ const describeOn = async (type, entry, fields) =>
  * @param {string} type
  * @param {Entry} entry
  */
-const noticesOn = async (type, entry) =>
+const warningsOn = async (type, entry) =>
   (await actionWarnings({ type, original: entry.id, ...owner(entry) }, { entry })).map(warningNotice);
 
 /** @param {Entry} entry */
@@ -109,16 +111,16 @@ export const confirmWithdrawal = async (hold) => perform({
     ...NOT_SHARED,
     hold_closed: 'This withdrawal is no longer pending, so do not pay it out. If it has been paid, tell a supervisor.',
     idempotency_conflict: `This withdrawal was already confirmed with another amount. ${CHECK_FIRST}`,
-    player_frozen: 'The player is frozen. Confirm the withdrawal again after the freeze.',
-    withdrawals_locked: 'The player’s withdrawals are locked. The amount stays on hold: confirm ' +
-      'it again once they are unlocked.',
+    player_frozen: 'The player is frozen, so do not pay this out. Confirm the withdrawal after the freeze.',
+    withdrawals_locked: 'The player’s withdrawals are locked, so do not pay this out. Confirm the withdrawal once they are unlocked.',
     player_in_debt: 'The player has a debt, as after a chargeback. Do not pay this out. The amount ' +
       'stays on hold: cancelling the withdrawal repays the debt from it.',
   },
   movesMoney: true,
   concerns: hold.player,
   fields: [
-    await noticesOn('withdrawal_confirm', hold),
+    await warningsOn('withdrawal_confirm', hold),
+    noticeList(await readRowWarnings(hold)),
     amountField(editableAmount(requestedOf(hold)), 'If less was paid, the rest is released.'),
     reasonField(),
   ],
@@ -137,7 +139,7 @@ export const confirmWithdrawal = async (hold) => perform({
 /** @param {Entry} hold */
 export const cancelWithdrawal = async (hold) => perform({
   title: 'Cancel withdrawal',
-  effect: 'Gives the amount back to the player. Make sure that the gateway has not paid it.',
+  effect: 'Ends the hold. The amount repays any debt, and the player gets the rest back. Make sure that the gateway has not paid it.',
   success: 'Withdrawal cancelled.',
   errors: {
     ...NOT_SHARED,
@@ -148,7 +150,7 @@ export const cancelWithdrawal = async (hold) => perform({
   movesMoney: true,
   concerns: hold.player,
   fields: [
-    await noticesOn('withdrawal_cancel', hold),
+    await warningsOn('withdrawal_cancel', hold),
     hold.confirmation_refused && checkbox('The gateway’s records show that it was not paid', 'not_paid'),
     reasonField(),
   ],
@@ -258,7 +260,7 @@ export async function takeBack(deposit, type) {
     movesMoney: true,
     danger: true,
     fields: [
-      await noticesOn(type, deposit),
+      await warningsOn(type, deposit),
       div('fields',
         amountField(editableAmount(toUnits(left) > 0n ? left : most)),
         field('Reference', input('id', { required: true, maxlength: 128 }),
@@ -305,15 +307,17 @@ export const assignPayment = (payment) => perform({
   success: 'Payment assigned.',
   movesMoney: true,
   fields: [
-    field('Player', input('player', { required: true, value: payment.named_player })),
+    field('Player', input('player', { required: true, value: payment.named_player }), 'The player’s ID or email address.'),
     reasonField(),
   ],
-  async prepare({ player, reason }) {
-    await get(path`/players/${player}`); // reports a mistyped id before the confirmation
-    const body = { gateway: payment.gateway, player, reason };
+  async prepare({ player: typed, reason }) {
+    const player = await findPlayer(typed);
+    const body = { gateway: payment.gateway, player: player.id, reason };
+    const described = await describe({ type: 'unallocated_assign', ...paymentFields(await readIfOpen(payment)), ...body }, {});
     return {
       call: { method: 'POST', path: path`/unallocated/${payment.id}/assign`, body },
-      ...await describe({ type: 'unallocated_assign', ...paymentFields(await readIfOpen(payment)), ...body }, {}),
+      ...described,
+      facts: described.facts.map(([name, value]) => [name, name === 'Player' ? playerText(player) : value]),
     };
   },
 });

@@ -7,7 +7,7 @@ import { forfeitWarnings } from '../lib/bonus.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
 import { limitWarnings, ruleSetWarnings, statusWarnings } from '../lib/loosening.js';
-import { findLimit, limitName, statusText, zoneOf } from '../lib/player.js';
+import { endText, findLimit, limitName, statusText, zoneOf } from '../lib/player.js';
 import { go, href } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { endOfDay, formatTime, today } from '../lib/time.js';
@@ -79,6 +79,9 @@ async function statusChange(player, { status, day, permanent, reason }) {
   }
   const waits = status === 'active' && states.some((state) => state?.return_wait_s !== undefined);
   const follows = status === 'blocked' && player.revision !== undefined && states.some((state) => state?.status === 'self_excluded');
+  const outlasting = follows && states.find((state) => state?.status === 'self_excluded' &&
+    (!state.until || (until && Date.parse(until) <= Date.parse(state.until))));
+  if (outlasting) throw new Error(`This block would never apply, because the player is excluded ${endText(outlasting.until, player)}.`);
   const change = update(player, { status, until, reason },
     ['Status', label(status)],
     ['Until', until ? `${formatTime(until, zone)} ${zone}` : timed && 'Permanent'],

@@ -1,18 +1,17 @@
 // Settling, closing and voiding a round. Each applies only to the round as the person saw it.
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Principal, Round} from '../lib/types.js' */
-import { formatMoney, isZero, parseAmount } from '../lib/amount.js';
+import { formatMoney, isZero, negate, parseAmount, sum, toUnits } from '../lib/amount.js';
 import { ApiError, get, path } from '../lib/api.js';
 import { listDialects } from '../lib/catalogue.js';
 import { readCluster } from '../lib/health.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
-import { previewed } from '../lib/preview.js';
-import { readRound } from '../lib/round.js';
-import { actionWarnings } from '../lib/warnings.js';
+import { readRound, wonFor } from '../lib/round.js';
+import { Obstacle, actionWarnings } from '../lib/warnings.js';
 import { perform } from '../ui/dialog.js';
 import { warningNotice } from '../ui/effects.js';
-import { amountField, field, input, reasonField, select } from '../ui/form.js';
+import { field, input, reasonField, select } from '../ui/form.js';
 
 /** @param {Round} round */
 export const canSettle = ({ state, provisional }) =>
@@ -40,10 +39,10 @@ async function change(seen, verb, fields) {
   if (now.last_seq !== seen.last_seq) throw new ApiError(409, { code: 'stale' });
   const body = { player, provider, ...fields, ...unlessChanged(seen) };
   const operation = { type: verb === 'settle' ? verb : `round_${verb}`, round, ...body };
-  return previewed(operation, {
+  return {
     call: { method: 'POST', path: path`/rounds/${round}/${verb}`, body: { id: newId(verb), ...body } },
     ...await describe(operation, { round: now }),
-  });
+  };
 }
 
 const AFTER_VOID = 'The fees of those wins are returned. A late win is held for review.';
@@ -84,7 +83,7 @@ function betField({ transactions, next, currency }) {
     .map(({ id, amount }) => [id, `${id} (${formatMoney(amount, currency)})`]);
   return field('Bet',
     next ? input('bet', { placeholder: 'ID' }) : select('bet', [['', 'The whole round'], ...bets]),
-    'If several have won, enter their sum for the whole round.');
+    'If several have won, choose the whole round and enter their sum.');
 }
 
 /** @param {Round} round */
@@ -94,22 +93,39 @@ async function winsNameBets({ provider }) {
   return !(await listDialects()).find(({ name }) => name === dialect?.name)?.wins_name_no_bet;
 }
 
+/**
+ * Pays what is missing of the total win.
+ * @param {Round} round
+ * @param {import('../lib/types.js').Params} values
+ */
+async function settling(round, { total: typed, bet, reason }) {
+  const [total, { currency }] = [parseAmount(typed), round];
+  const won = wonFor(await readRound(round, 1000), bet || undefined);
+  const amount = sum([total, negate(won)]);
+  if (!isZero(won) && toUnits(amount) <= 0n) {
+    throw new Obstacle({ text: `The provider has already paid ${formatMoney(won, currency)} for this ${bet ? 'bet' : 'round'}, so nothing is missing.` });
+  }
+  return change(round, 'settle', { amount: isZero(won) ? total : amount, total_win: total, currency, reason, ...(bet && { bet }) });
+}
+
 /** @param {Round} round */
 export const settleRound = async (round) => perform({
   title: 'Pay missing win',
   effect: 'Pays a win that the provider has not sent. If it arrives before any further bet in this ' +
     'round, the player gets only what exceeds this payment. ' +
     'A free spin is paid to the bonus that its bet names, or else in cash.',
-  success: 'Win paid.',
+  success: ({ held }) => (held ? 'The win is booked, but held for review. The player gets it once it is released.' : 'Win paid.'),
+  errors: { already_settled: 'That total does not fit what the provider has paid for this round. Open the round again, and compare it with the game log.' },
   movesMoney: true,
   fields: [
     (await actionWarnings({ type: 'settle', round: round.round, player: round.player }, { round })).map(warningNotice),
-    amountField(undefined, `The missing amount in ${round.currency}, as the provider confirms it.`),
+    field('Total win', input('total', { required: true, inputmode: 'decimal' }),
+      `The whole win in ${round.currency}, as the provider confirms it. ${isZero(round.won) ? 'Nothing of it has been paid.'
+        : `The round has won ${formatMoney(round.won, round.currency)}, and only the rest is paid.`}`),
     await winsNameBets(round) && betField(round),
     reasonField(),
   ],
-  prepare: ({ amount, bet, reason }) =>
-    change(round, 'settle', { amount: parseAmount(amount), currency: round.currency, reason, ...(bet && { bet }) }),
+  prepare: (values) => settling(round, values),
 });
 
 /** @param {{round?: string, provider?: string, player?: string}} name */

@@ -68,7 +68,8 @@ export const statusText = (state, player) =>
   presentStatusText(state, player) + (state.next_status ? `, then blocked ${endText(state.next_until, player)}` : '');
 
 /**
- * @param {PlayerEvent} event
+ * An event has what was asked for. A higher limit, a removal or looser terms apply only later, if at all.
+ * @param {PlayerEvent & {isOutlasted?: boolean}} event
  * @param {Player} player
  */
 export function eventLines(event, player) {
@@ -76,7 +77,8 @@ export function eventLines(event, player) {
   const lines = [
     type !== 'updated' && label(type),
     status && statusText({ ...event, status }, player),
-    event.next_status && `After the break or self-exclusion: blocked ${endText(event.next_until, player)}`,
+    event.next_status && (event.isOutlasted ? 'Block without effect: the break or self-exclusion lasts longer'
+      : `After the break or self-exclusion: blocked ${endText(event.next_until, player)}`),
     event.keep_records && 'Records kept',
     event.erase && 'Records erased',
     event.copied_from && `Copied from ${event.copied_from}`,
@@ -86,7 +88,7 @@ export function eventLines(event, player) {
     event.withdrawals_locked !== undefined &&
       `Withdrawals ${event.withdrawals_locked ? 'locked' : 'unlocked'}`,
     ...limits.map((limit) => `${limitName(limit)}: ${limit.amount === null
-      ? `limit in ${limit.currency} removed` : formatMoney(limit.amount, limit.currency)}`),
+      ? `removal of the limit in ${limit.currency}` : formatMoney(limit.amount, limit.currency)}${type === 'created' ? '' : ' requested'}`),
     reminder !== undefined && (reminder ? `Reminder every ${formatDuration(reminder)}` : 'No reminder'),
     currencies && `Currencies: ${currencies.join(', ') || 'any'}`,
     event.time_zone && `Time zone: ${event.time_zone}`,

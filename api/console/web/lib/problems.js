@@ -7,12 +7,14 @@ import { label, limitText } from './text.js';
  * @property {string} [title]
  * @property {string} [detail]
  * @property {{kind: string, period: string}} [limit]
+ * @property {import('./types.js').Notice[]} [notices]
+ * @property {string} [seen]
  * @property {{done: number, total: number}} [progress]
  */
 
 /** By code. Each replaces a title and an advice that staff could not follow. */
 const TEXTS = new Map(Object.entries({
-  already_settled: 'The bet already has a result. To change it, void its win first.',
+  already_settled: 'The provider has already paid a win for this. To return the stake, void that win first, or the whole round.',
   bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
   choice_required: 'Staff have paid a missing win in this round in the meantime. Open the release again.',
   cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
@@ -28,8 +30,9 @@ const TEXTS = new Map(Object.entries({
     'the win in another round, ask a supervisor: releasing this win pays it twice while that payment stands.',
   payment_resolved: 'The payment has already been assigned or refunded. If it still shows as open, ' +
     'the player has it as a deposit, and only that deposit can be refunded.',
-  player_in_debt: 'A player in debt gets no bonus.',
   name_in_use: 'Someone has or had this name. Give a new person another name. For the same person, use that person’s page.',
+  own_request: 'A colleague has to decide your own request.',
+  player_in_debt: 'The player has a debt, so gets neither a bonus nor a payout.',
   revision_required: 'The player has a block. Reload the player’s page, and change the status there.',
   stale: 'The amount or the round has changed.',
   unknown_currency: 'There is no such currency. The Setup page lists them.',

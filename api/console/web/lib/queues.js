@@ -49,7 +49,7 @@ export const READERS = {
     newestExceptions({ kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(...args),
   unallocated: reader('/unallocated', 'payments', { status: 'unresolved' }),
   'kept-events': reader('/kept-events', 'events'),
-  withdrawals: reader('/withdrawals', 'withdrawals', { status: 'pending' }),
+  withdrawals: reader('/withdrawals', 'withdrawals', { status: 'pending', notices: false }),
   // A row that turns out to be right stays in the report, so this reads only recent ones.
   'payments-to-check': async (...args) =>
     newestExceptions({ kind: (await knownKinds(DOUBTS)).join(), from: addDays(today(), -DOUBT_DAYS), tz: zone() })(...args),

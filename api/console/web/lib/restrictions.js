@@ -1,10 +1,37 @@
 // Finds who has set a restriction that is in force. Several people can set the same one for different
 // reasons, and one change lifts it for all of them.
 /** @import {PlayerEvent} from './types.js' */
-import { rowsOf } from './marks.js';
+import { get, path } from './api.js';
 
 /** @typedef {'withdrawals_locked' | 'frozen' | 'blocked'} Restriction */
 /** @typedef {PlayerEvent & {mayBeLifted?: boolean}} Setting */
+
+/**
+ * @param {string} player
+ * @returns {AsyncGenerator<PlayerEvent>} Newest first.
+ */
+async function* eventsOf(player) {
+  for (let after, limit = 20; after !== null; limit = 1000) { // most searches end within the first few rows
+    /** @type {{events: PlayerEvent[], next: string | null}} */
+    const { events, next } = await get(path`/players/${player}/timeline`, { after, limit });
+    yield* events;
+    after = next;
+  }
+}
+
+/**
+ * Whether a block that was set during a break or self-exclusion was to end no later than that.
+ * @param {string} player
+ * @param {PlayerEvent} block
+ */
+export async function isOutlasted(player, { number, next_until: end }) {
+  for await (const { number: own, status, until, returns_at: returns } of eventsOf(player)) {
+    if (own >= number || (status !== 'self_excluded' && !returns)) continue;
+    const excludedUntil = returns ?? until;
+    return !excludedUntil || (end !== undefined && Date.parse(end) <= Date.parse(excludedUntil));
+  }
+  return false;
+}
 
 /**
  * @param {AsyncIterable<PlayerEvent>} events Newest first.
@@ -49,6 +76,6 @@ async function blockSettings(events) {
  * @returns {Promise<Setting[]>} Every setting since it was last lifted, newest first.
  */
 export function readSettings(player, restriction) {
-  const events = rowsOf(player, 'events');
+  const events = eventsOf(player);
   return restriction === 'blocked' ? blockSettings(events) : flagSettings(events, restriction);
 }

@@ -2,6 +2,7 @@
 /** @import {Bonus, Entry, Round} from './types.js' */
 import { formatMoney, isZero, negate, sum, toUnits } from './amount.js';
 import { ApiError, get, path } from './api.js';
+import { formatTime } from './time.js';
 
 /**
  * @param {{round?: string, provider?: string, player?: string}} name
@@ -25,6 +26,24 @@ function unlessTooLarge(error) {
 
 /** @param {Entry} entry */
 export const roundOf = async (entry) => (entry.round ? readRound(entry, 1000).catch(unlessTooLarge) : undefined);
+
+/** @param {Round} round */
+export const voidWarnings = ({ voids = [] }) => voids.map(({ amount, currency, actor, at, reason }) =>
+  `${actor} voided a win of ${formatMoney(amount, currency)} in this round on ${formatTime(at)}: “${reason}”`);
+
+/**
+ * What the provider has paid for the round or, given a bet, for all but the round's other bets. The
+ * ledger checks the same sum when it books a missing win.
+ * @param {Round} round Without a standing settle.
+ * @param {string} [bet]
+ */
+export function wonFor({ won, transactions, wins_elsewhere: elsewhere = [] }, bet) {
+  const applied = transactions.filter(({ outcome }) => outcome === 'applied');
+  const isOtherBet = (/** @type {string | undefined} */ id) => id !== bet && applied.some((each) => each.type === 'bet' && each.id === id);
+  const others = [...applied, ...elsewhere].filter((win) => bet && win.type === 'win' && isOtherBet(win.bet) &&
+    !applied.some((each) => each.type === 'rollback' && each.original === win.id));
+  return sum([won, ...others.map((win) => negate(win.requested ?? win.amount))]);
+}
 
 /**
  * The settle that a win has replaced. Voiding only the win leaves that part with the player.

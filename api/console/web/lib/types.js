@@ -28,16 +28,18 @@
  * @typedef {Schemas['Entry'] & Pick<Schemas['Decided'], 'related' | 'settled_by' | 'unallocated' | 'net_change' | 'written_off' |
  *   'bonus_change' | 'bonus_balance'> &
  *   {transactions?: Entry[], isUnchecked?: boolean}} Entry
- * @typedef {{effects?: Effect[], needs_approval?: boolean}} Forecast
+ * @typedef {{effects?: Effect[], needs_approval?: boolean} & Judged} Forecast
  * @typedef {Schemas['FreeRounds']} FreeRounds
  * @typedef {Schemas['Game']} Game
  * @typedef {Required<Schemas['GameWeights']>} GameWeights
+ * @typedef {{notices?: Notice[], notices_omitted?: number, seen?: string}} Judged
  * @typedef {Schemas['KeptEvent']} KeptEvent
  * @typedef {Schemas['Key']} Key
  * @typedef {Schemas['Limit']} Limit
  * @typedef {Schemas['SearchResults']} Matches
  * @typedef {Schemas['Member']} Member
  * @typedef {Schemas['Note']} Note
+ * @typedef {Schemas['Notice']} Notice
  * @typedef {Approval['operation']} Operation
  * @typedef {Schemas['Player']} Player
  * @typedef {Schemas['Timeline']['events'][number]} PlayerEvent
@@ -54,7 +56,7 @@
  * @typedef {Replace<Schemas['Report'], 'rows', Row[]>} Report
  * @typedef {Schemas['RequestCounts']} RequestCounts
  * @typedef {Partial<Replace<Pick<Key, 'scopes' | 'allowance' | 'expires_at'>, 'scopes', string[] | null>>} Rights
- * @typedef {Replace<Schemas['RoundDetail'], 'transactions', Entry[]>} Round
+ * @typedef {Omit<Schemas['RoundDetail'], 'transactions' | 'wins_elsewhere'> & {transactions: Entry[], wins_elsewhere?: Entry[]}} Round
  * @typedef {Schemas['FreeRoundsTerms']} RoundsTerms
  * @typedef {Schemas['RuleSet'] & Required<Pick<Schemas['RuleSet'], 'cooling_off_s'>>} RuleSet
  * @typedef {Schemas['Session']} Session
@@ -69,6 +71,8 @@
 /**
  * @typedef {object} Warning What staff should know before an action. The outbox stores it as JSON.
  * @property {string} text
+ * @property {string} [detail] The time and the reason of what it is about.
+ * @property {boolean} [informs] It is a notice that does not stop the request.
  * @property {{text: string, href: string}[]} [links]
  * @property {string} [mark] Its few words in a queue's row.
  * @property {boolean} [personal] It concerns the reader's own key, and not the action.

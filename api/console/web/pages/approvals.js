@@ -4,9 +4,10 @@
 /** @import {Approval, Params, Warning} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
 import { amountText, approving, decide, describeApproval } from '../actions/approvals.js';
+import { approvalCause } from '../lib/allowance.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { readMarked } from '../lib/marks.js';
+import { noticeWarnings } from '../lib/notices.js';
 import { originalName } from '../lib/operation.js';
 import { causeText } from '../lib/problems.js';
 import { noteCount } from '../lib/queues.js';
@@ -15,14 +16,13 @@ import { can, session } from '../lib/session.js';
 import { messageOf, operationName } from '../lib/text.js';
 import { Obstacle, distinct } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
-import { fundsTables, postedTable, resultLine, warningNotice } from '../ui/effects.js';
+import { fundsTables, noticeList, postedTable, resultLine, warningNotice } from '../ui/effects.js';
 import { field, filtered, input, labelled, select } from '../ui/form.js';
 import { idLink, personLink, playerLink, roundLink, searchLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
-import { sinceRequestNotices, sinceRequestTable } from '../ui/stale.js';
 import { table } from '../ui/table.js';
 import {
-  badge, card, clipped, copyable, empty, facts, notice, pageHeader, time,
+  badge, button, card, clipped, copyable, empty, facts, notice, pageHeader, time,
 } from '../ui/widgets.js';
 
 const STATUSES = ['pending', 'approved', 'rejected', 'expired', 'failed', 'superseded', 'all'];
@@ -51,13 +51,12 @@ export const readWaiting = (player) => get('/approvals', { player, limit: 10 }).
 /**
  * Warns against asking for the same money twice.
  * @param {string | undefined} player
- * @param {string} [except] The approval that the page is about.
  */
-export function pendingApprovals(player, except) {
+export function pendingApprovals(player) {
   const slot = div('slot');
   /** @param {Approval[]} approvals */
-  const show = (approvals) => fill(slot, approvals.map((each) => each.approval !== except &&
-    notice('info', `${except ? 'Also waiting for this player' : 'Waiting for approval'}: ${waitingText(each)}`,
+  const show = (approvals) => fill(slot, approvals.map((each) =>
+    notice('info', `Waiting for approval: ${waitingText(each)}`,
       approvalLink(each, 'Open request'))));
   if (player) readWaiting(player).then(show);
   return slot;
@@ -85,7 +84,7 @@ const approvalTable = ({ approvals }) =>
     { title: 'By', cell: (each) => personLink(each.requested_by) },
     { title: 'Reason', cell: (each) => clipped(each.operation.reason), class: 'wide' },
     { title: 'Amount', cell: amountText, class: 'num' },
-  ], empty('No requests', 'Requests above a person’s allowance wait here.', 'check'));
+  ], empty('No requests', 'Requests that a person’s allowance does not cover wait here.', 'check'));
 
 /** @param {Params} params */
 export const approvalsPage = ({ status, principal, player }) => [
@@ -162,7 +161,7 @@ async function outlookOf(approval, described) {
 /** @param {string} id */
 async function readApproval(id) {
   /** @type {Approval} */
-  const approval = await readMarked(() => get(path`/approvals/${id}`), (found) => mayApprove(found) && found.operation.player);
+  const approval = await get(path`/approvals/${id}`);
   const described = await describeApproval(approval);
   return { approval, described, outlook: await outlookOf(approval, described) };
 }
@@ -183,27 +182,25 @@ export const approvalPage = ({ id }) =>
     const { approval, described, outlook } = found;
     const { player } = approval.operation;
     const pending = approval.status === 'pending';
-    const since = sinceRequestTable(described.since);
     return [
       pageHeader(`${described.title}${player ? ` for ${player}` : ''}`, {
         above: h('a', { href: href('approvals') }, 'Approvals'),
         beside: badge(approval.status),
-        actions: pending && !isOwn(approval) && [
+        actions: pending && (isOwn(approval) ? button('Take back', () => decide(approval, 'reject'), 'danger') : [
           staffButton('approve', 'Reject', () => decide(approval, 'reject'), 'danger'),
           staffButton('approve', 'Approve', () => decide(approval, 'approve'), 'primary'),
-        ],
+        ]),
       }),
       resultCard(found),
-      sinceRequestNotices(described.since),
+      noticeList(noticeWarnings(approval, player)),
       outlook.warnings?.map(warningNotice),
-      since && div('card since', since),
-      pending && pendingApprovals(player, id),
       div('columns',
         card('Request', requestFacts(approval, described.facts)),
         card('Details', facts([
           ['ID', copyable(id, 'ID')],
           ['Requested by', personLink(approval.requested_by)],
           ['Requested', time(approval.requested_at)],
+          ['Why it waits', pending && approvalCause(approval)],
           ['Expires', pending && time(approval.expires_at)],
           ['Decided by', personLink(approval.decided_by)],
           ['Decided', time(approval.decided_at)],

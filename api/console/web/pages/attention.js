@@ -10,6 +10,7 @@ import { sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
+import { rowWarnings } from '../lib/notices.js';
 import { identityOf } from '../lib/player.js';
 import { DOUBT_DAYS, READERS, SLOW_PROVIDERS, counts, noteCount } from '../lib/queues.js';
 import { href, refresh, remember } from '../lib/router.js';
@@ -21,7 +22,7 @@ import { countBadge } from '../ui/counts.js';
 import { warningNotice } from '../ui/effects.js';
 import { sourceOf } from '../ui/entries.js';
 import { input, switcher } from '../ui/form.js';
-import { idLink, roundLink, transactionLink } from '../ui/links.js';
+import { idLink, roundLink, transactionLink, waitingLink } from '../ui/links.js';
 import { paged } from '../ui/load.js';
 import { playerCell, withNames } from '../ui/names.js';
 import { table } from '../ui/table.js';
@@ -80,7 +81,7 @@ const heldWinColumns = () => [
   { title: 'Provider', cell: sourceOf, class: 'wide' },
   { title: 'Why it is held', cell: (win) => win.why, class: 'wrap' },
   { title: 'Amount', amount: (win) => win.held_amount, currency: (win) => win.currency },
-  can('support') && { title: '', class: 'actions', cell: (win) => [
+  can('support') && { title: '', class: 'actions', cell: (win) => waitingLink(win) ?? [
     staffButton('disputes', 'Release', () => releaseWin(win), 'small'),
     staffButton('disputes', 'Void', () => voidTransaction(win), 'small danger'),
   ] },
@@ -130,7 +131,7 @@ const unallocatedColumns = () => [
     currency: (payment) => payment.currency,
   },
   can('support') &&
-    { title: '', class: 'actions', cell: (payment) => paymentActions(payment, 'small') },
+    { title: '', class: 'actions', cell: (payment) => waitingLink(payment) ?? paymentActions(payment, 'small') },
 ];
 
 /** @returns {(Column<KeptEvent> | false)[]} */
@@ -156,7 +157,7 @@ const keptColumns = () => [
 /** @typedef {Entry & {warnings: Warning[]}} Payout */
 
 /** @param {Entry[]} holds */
-const withWarnings = (holds) => Promise.all(holds.map(async (hold) => ({ ...hold, warnings: await payoutWarnings(hold) })));
+const withWarnings = (holds) => Promise.all(holds.map(async (hold) => ({ ...hold, warnings: [...await payoutWarnings(hold), ...rowWarnings(hold)] })));
 
 /** @param {Payout} payout */
 function confirmationState({ confirmation_approval: id, warnings }) {
@@ -264,9 +265,10 @@ export function attentionPage(params) {
    */
   async function read(after) {
     const age = queue.name === 'stuck-rounds' ? params.age : undefined;
-    let page = await READERS[queue.name](PAGE_ITEMS, { after, stuck_after_s: age });
+    const query = queue.name === 'withdrawals' ? { notices: true } : { stuck_after_s: age };
+    let page = await READERS[queue.name](PAGE_ITEMS, { after, ...query });
     while (page.items.length === 0 && page.next != null) {
-      page = await READERS[queue.name](PAGE_ITEMS, { after: page.next, stuck_after_s: age });
+      page = await READERS[queue.name](PAGE_ITEMS, { after: page.next, ...query });
     }
     if (after === undefined && !age) noteCount(queue.name, page);
     const cut = page.next != null && page.items.length < PAGE_ITEMS;

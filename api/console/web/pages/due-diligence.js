@@ -8,11 +8,11 @@ import { parseAmount } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
-import { readMarked } from '../lib/marks.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label, messageOf } from '../lib/text.js';
 import { formatTime } from '../lib/time.js';
+import { readViewed } from '../lib/view.js';
 import { staffButton } from '../ui/access.js';
 import { foldedFilters } from '../ui/folded-filters.js';
 import { field, input, labelled, select } from '../ui/form.js';
@@ -112,8 +112,8 @@ const LISTS = {
 async function readPage(name, query, after) {
   /** @type {Report} */
   const page = await get(`/reports/${name}`, { ...query, after, limit: PAGE_ROWS });
-  /** @param {string} id Of a row's actions, only unlocking needs a mark. */
-  const read = (id) => readMarked(async () => readAccount(id), (account) => account?.withdrawals_locked && id);
+  /** @param {string} id Of a row's actions, only unlocking needs a view. */
+  const read = (id) => readViewed(async () => readAccount(id), (account) => account?.withdrawals_locked && id);
   const rows = await Promise.all(page.rows.map(async (row) => ({ ...row, account: await read(row.player) })));
   return { ...page, rows };
 }

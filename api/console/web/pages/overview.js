@@ -152,7 +152,7 @@ function attention(shards) {
     readCluster(shard).then(warningsOf, () => ['No node responded.'])));
   return [
     failingRows(),
-    attentionItem(href('approvals'), 'Approvals', 'Above an allowance', countBadge(['approvals'], { inFull: true })),
+    attentionItem(href('approvals'), 'Approvals', 'Not covered by an allowance', countBadge(['approvals'], { inFull: true })),
     ...QUEUES.map(({ name, title, summary }) =>
       attentionItem(href('attention', { queue: name }), title, summary, countBadge([name], { inFull: true }))),
     load(warnings, (byShard) => {

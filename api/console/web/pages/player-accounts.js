@@ -1,6 +1,7 @@
 // The other accounts of a player's person, and the break that covers them all.
 /** @import {Player} from '../lib/types.js' */
 import { exclusionWarnings, otherAccounts, update } from '../actions/player.js';
+import { findPlayer, playerText } from '../lib/find-player.js';
 import { statusText, zoneOf } from '../lib/player.js';
 import { formatTime } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
@@ -44,12 +45,13 @@ const link = (player) => perform({
   success: 'Accounts linked.',
   danger: true,
   player,
-  fields: [field('Other account', input('other', { required: true })), reasonField()],
-  async prepare({ other, reason }) {
+  fields: [field('Other account', input('other', { required: true }), 'Its ID or email address.'), reasonField()],
+  async prepare({ other: typed, reason }) {
+    const other = typed.includes('@') ? (await findPlayer(typed)).id : typed;
     /** @type {Player | undefined} */
     const found = await readAccount(other);
     return update(player, { same_person_as: other, reason },
-      ['Same person as', found?.accounts?.join(', ') ?? other],
+      ['Same person as', found?.accounts?.join(', ') ?? (found ? playerText(found) : other)],
       [`Status of ${other}`, found && `${statusText(found.restriction ?? found, found)}${found.frozen ? ', frozen' : ''}`]);
   },
 });

@@ -37,7 +37,7 @@ export async function readHolds(player, balances) {
   for (const [target, member, status] of [['/withdrawals', 'withdrawals', 'pending'], ['/held-wins', 'wins', 'held']]) {
     let after;
     while (after !== null && balances.some((funds) => toUnits(unexplained(funds, holds)) > 0n)) {
-      const page = await get(target, { player, status, after, limit: 100 });
+      const page = await get(target, { player, status, after, limit: 100, ...(member === 'withdrawals' && { notices: false }) });
       holds.push(...page[member]);
       after = page.next ?? null;
     }

@@ -8,21 +8,21 @@ import { href } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { staffButton } from '../ui/access.js';
 import { timeline } from '../ui/entries.js';
-import { idLink, playerLink, transactionLink } from '../ui/links.js';
+import { idLink, playerLink, transactionLink, waitingLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import {
   badge, card, clipped, copyable, facts, money, notice, pageHeader, time,
 } from '../ui/widgets.js';
 
 /** @param {Unallocated} payment */
-export const paymentBadge = ({ status, unconfirmed_refund: unconfirmed }) =>
-  badge(status === 'open' || isZero(unconfirmed) ? status : 'refund_unconfirmed');
+export const paymentBadge = ({ status, unconfirmed_refund: unconfirmed, waiting }) =>
+  badge(waiting ? 'awaits_approval' : status === 'open' || isZero(unconfirmed) ? status : 'refund_unconfirmed');
 
 /**
  * @param {Unallocated} payment
  * @param {string} [size]
  */
-export const paymentActions = (payment, size = '') => payment.status === 'open' ? [
+export const paymentActions = (payment, size = '') => payment.status === 'open' && !payment.waiting ? [
   staffButton('payments', 'Assign', () => assignPayment(payment), size || 'primary'),
   staffButton('payments', 'Refund', () => refundPayment(payment), size),
 ] : [];
@@ -35,8 +35,9 @@ export const intendedPlayer = ({ named_player: player, cause }) =>
 export const causeOf = ({ cause }) => (cause === 'limit_reached' ? 'Deposit limit reached' : label(cause));
 
 /** @param {Unallocated} payment */
-function explanation({ status, remaining, unconfirmed_refund: unconfirmed, currency }) {
+function explanation({ status, remaining, unconfirmed_refund: unconfirmed, currency, waiting }) {
   return [
+    waiting && notice('info', `${waiting.requested_by} has already asked to resolve this payment.`, waitingLink({ waiting })),
     status === 'open' && notice('warn',
       `The payer was charged, and ${formatMoney(remaining, currency)} has reached no player.`),
     !isZero(unconfirmed) && notice('warn',

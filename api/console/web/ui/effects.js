@@ -18,10 +18,14 @@ export const resultLine = (text, changes = []) =>
 
 /** @param {string | Warning} warning */
 export function warningNotice(warning) {
-  const { text, links = [], personal } = asWarning(warning);
-  return notice(personal ? 'info' : 'warn', [text, links.length > 0 && [' ',
+  const { text, detail, links = [], personal, informs } = asWarning(warning);
+  return notice(personal || informs ? 'info' : 'warn', [text, detail && [' ', h('bdi', 'detail', detail)], links.length > 0 && [' ',
     h('span', 'links', links.map((link) => h('a', { class: 'clip', href: link.href, title: link.text }, link.text)))]]);
 }
+
+/** @param {Warning[]} [notices] The server's. */
+export const noticeList = (notices = []) => notices.length > 0 &&
+  h('section', { class: 'notices', 'aria-label': 'Notices', tabindex: 0 }, notices.map(warningNotice));
 
 /** @param {Effect} effect */
 function fundsTable(effect) {

@@ -4,12 +4,17 @@ import { accountName } from '../lib/accounts.js';
 import { formatIn, isZero, negate, sum } from '../lib/amount.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
-import { netChange } from '../lib/since.js';
 import { formatCount, label } from '../lib/text.js';
 import { idLink, personLink, playerLink, roundLink, transactionLink } from './links.js';
 import { entryBadge } from './outcome.js';
 import { table } from './table.js';
 import { clipped, copyable, facts, fold, money, muted, time, toneOf } from './widgets.js';
+
+/**
+ * What an entry of a history has added to the balance less the debt.
+ * @param {Entry} entry
+ */
+const netChange = ({ net_change: net, amount, debit }) => net ?? (debit.startsWith('player:') ? negate(amount) : amount);
 
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'withdrawal_return', 'refund', 'chargeback', 'reversal',

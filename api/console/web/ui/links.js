@@ -43,3 +43,7 @@ export const roundLink = (id, { provider, player }) => idLink('round', id, { pro
  * @param {string} [player]
  */
 export const searchLink = (id, player) => idLink('search', id, { id: null, q: id, player });
+
+/** @param {{waiting?: {approval: string, type: string}}} row A payment or a held win. */
+export const waitingLink = ({ waiting }) => waiting && h('a', { href: href('approval', { id: waiting.approval }) },
+  `${{ unallocated_assign: 'Assignment', unallocated_refund: 'Refund', win_release: 'Release' }[waiting.type] ?? 'Void'} awaits approval`);

@@ -14,7 +14,7 @@ import { icon } from './icons.js';
 const TONES = {
   good: ['active', 'agrees', 'applied', 'approved', 'assigned', 'confirmed', 'connected',
     'converted', 'credited', 'debited', 'issued', 'paid', 'released', 'resolved', 'settled', 'up'],
-  warn: ['drill', 'duplicated', 'held', 'incomplete', 'mismatched', 'on_a_break', 'partly_returned',
+  warn: ['awaits_approval', 'drill', 'duplicated', 'held', 'incomplete', 'mismatched', 'on_a_break', 'partly_returned',
     'partly_reversed', 'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone',
     'unconfirmed', 'withdrawals_locked'],
   info: ['asked', 'leader', 'open', 'waiting'],
