@@ -362,7 +362,7 @@ test('florinctl reports a pending operation, and decides approvals', async () =>
   assert.match((await as(boss, 'approval', 'list', '--player', player)).stdout, /deposit +\S+ +25\.00000 EUR/);
   assert.equal((await as(boss, 'approval', 'approve', ids[0])).code, 2);
   assert.equal((await as(agent, 'approval', 'approve', ids[0], '--reason', 'mine')).code, 5);
-  const stopped = await as(chief, 'approval', 'approve', ids[0], '--reason', 'seen', '--seen', 'another');
+  const stopped = await as(boss, 'approval', 'approve', ids[0], '--reason', 'seen', '--seen', 'another');
   assert.deepEqual([stopped.code, await balance(home, player)], [7, 0]);
   assert.match(stopped.stderr, new RegExp(`notice waiting: .*${ids[1]}[^]*add --seen`));
   const [, seen] = /^seen +(\w+)/m.exec((await as(boss, 'approval', 'show', ids[0])).stdout);
