@@ -299,13 +299,17 @@ static int start_relays(struct api_server *s, const struct api_server_options *o
 
 static void release(struct api_server *s)
 {
-    if (s->context != NULL) {
-        /* This also wakes CivetWeb's master thread, which polls for a stop only every 2 s. */
-        descriptors_shut_listener(s->listen, (int)s->port);
-        descriptors_shut_listener(HTTPS_INNER_ADDRESS ":0", (int)s->inner_port);
-    }
-    seats_stop(s->shared.seats);
-    if (s->context != NULL) {
+    if (s->context == NULL) {
+        seats_stop(s->shared.seats);
+    } else {
+        const struct shut_listener outer = descriptors_shut_listener(s->listen, (int)s->port);
+        const struct shut_listener inner =
+            descriptors_shut_listener(HTTPS_INNER_ADDRESS ":0", (int)s->inner_port);
+
+        seats_stop(s->shared.seats);
+        /* CivetWeb's master thread would look for a stop only every 2 s. */
+        descriptors_wake_listener(outer);
+        descriptors_wake_listener(inner);
         mg_stop(s->context);
     }
     delays_stop(s->shared.delays);

@@ -210,6 +210,10 @@ END
 seed() {
     unset FLORIN_KEY
     . "$run/demo.env"
+    if "$build/florinctl" --json cluster status 2>/dev/null | grep -E '"phase": *"(closed|resend)"' >/dev/null; then
+        echo "The cluster was restored, and takes no bets until: florinctl cluster open" >&2
+        return
+    fi
     add_demo_data "$run"
 }
 

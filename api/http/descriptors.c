@@ -1,13 +1,16 @@
-#define _GNU_SOURCE /* POLLRDHUP */
+#define _GNU_SOURCE /* POLLRDHUP, dup3 */
 
 #include "api/http/descriptors.h"
 
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 enum { PORT_TEXT_MAX = 8, LINGER_MS = 2000, LINGER_READS = 1024 };
 
@@ -81,9 +84,15 @@ void descriptors_linger(int fd)
     }
 }
 
-static void shut_listener(void *context, int fd)
+struct listener_search {
+    struct socket_end wanted;
+    int fd; /* -1 until it is found */
+};
+
+static void find_listener(void *context, int fd)
 {
-    const struct socket_end *wanted = context;
+    struct listener_search *search = context;
+    const struct socket_end *wanted = &search->wanted;
     struct socket_end own;
     socklen_t len = sizeof(int);
     int listens = 0;
@@ -91,22 +100,47 @@ static void shut_listener(void *context, int fd)
     if (getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &len) == 0 && listens &&
         descriptor_own_end(fd, &own) && own.port == wanted->port &&
         (wanted->address[0] == '\0' || strcmp(own.address, wanted->address) == 0)) {
-        shutdown(fd, SHUT_RDWR);
+        search->fd = fd;
     }
 }
 
-void descriptors_shut_listener(const char *listen, int port)
+struct shut_listener descriptors_shut_listener(const char *listen, int port)
 {
     const char *colon = strrchr(listen, ':');
     size_t len = colon == NULL ? 0 : (size_t)(colon - listen);
-    struct socket_end wanted = {.port = port};
+    struct listener_search search = {.wanted.port = port, .fd = -1};
+    struct shut_listener shut = {-1, -1};
 
     if (len > 1 && listen[0] == '[') {
         listen++;
         len -= 2;
     }
-    if (len < sizeof wanted.address) {
-        memcpy(wanted.address, listen, len);
-        descriptors_each(shut_listener, &wanted);
+    if (len < sizeof search.wanted.address) {
+        memcpy(search.wanted.address, listen, len);
+        descriptors_each(find_listener, &search);
+    }
+    if (search.fd < 0) {
+        return shut;
+    }
+    shut.socket = fcntl(search.fd, F_DUPFD_CLOEXEC, 0);
+    shut.stand_in = eventfd(0, EFD_CLOEXEC);
+    /* Without spare descriptors the port must still close, although the thread then spins. */
+    const bool has_moved = shut.socket >= 0 && dup3(shut.stand_in, search.fd, O_CLOEXEC) >= 0;
+
+    shutdown(has_moved ? shut.socket : search.fd, SHUT_RDWR);
+    return shut;
+}
+
+/* A poll from before the move looks at the stand-in, but only the socket can wake it. Linux wakes
+ * a socket's waiters at each shutdown, although a second one fails. */
+void descriptors_wake_listener(struct shut_listener listener)
+{
+    if (listener.stand_in >= 0) {
+        eventfd_write(listener.stand_in, 1);
+        close(listener.stand_in);
+    }
+    if (listener.socket >= 0) {
+        shutdown(listener.socket, SHUT_RDWR);
+        close(listener.socket);
     }
 }

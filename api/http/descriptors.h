@@ -31,8 +31,18 @@ enum peer_state descriptor_peer_state(int fd);
  * client closes or is silent for 2 s. Ignores a negative `fd`. */
 void descriptors_linger(int fd);
 
-/* Shuts the sockets down that listen at this "HOST:PORT" with any port, "[HOST]:PORT" or "PORT",
- * and have this port: whoever waits for their next connection wakes up. */
-void descriptors_shut_listener(const char *listen, int port);
+/* A listener that was shut down. Both are -1 if there was none. */
+struct shut_listener {
+    int socket;   /* the listener, under another descriptor */
+    int stand_in; /* an eventfd, which is also under the listener's former descriptor */
+};
+
+/* Shuts the socket down that listens at this "HOST:PORT" with any port, "[HOST]:PORT" or "PORT",
+ * and has this port. A thread that polls its descriptor goes on sleeping; a poll of the socket
+ * itself would return at once, and spin. The descriptor stays its owner's to close. */
+struct shut_listener descriptors_shut_listener(const char *listen, int port);
+
+/* Wakes that thread, and releases the listener. */
+void descriptors_wake_listener(struct shut_listener listener);
 
 #endif

@@ -138,10 +138,10 @@ refused "node_id is 1, which no .member. line names" "$work/b2" --config "$secon
 first=$(head -n 1 "$work/acknowledged")
 hash=$(member hash <"$work/b2.json")
 seq=$(member seq <"$work/b2.json")
-up && fail "a restored cluster took the demo's deposits before it was opened"
+up_or_die
+grep -q "florinctl cluster open" "$FLORIN_RUN/up.out" || fail "up does not say that the cluster is closed"
 . "$second/demo.env"
 "$florinctl" cluster open >"$work/out" || fail "open"
-up_or_die # its demo data is there already: the ids say so
 for i in 1 2 3; do
     "$florinctl" --endpoints "$(endpoint "$i")" --as operator ledger --verify --json >"$work/ledger"
     expect "node $i's seq" "$seq" "$(member seq <"$work/ledger")"

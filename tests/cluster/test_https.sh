@@ -62,7 +62,7 @@ wait_for "the stream's beginning" test -s "$FLORIN_RUN/stream.out"
 wait_for "the bet in the stream" grep -q https-5 "$FLORIN_RUN/stream.out"
 kill "$stream"
 wait "$stream" 2>/dev/null || true
-open_at_3() { call 3 /metrics | sed -n 's/^florin_https_connections //p'; }
+open_at_3() { FLORIN_PROVIDER_KEY=$FLORIN_OPERATOR_KEY call 3 /metrics | sed -n 's/^florin_https_connections //p'; }
 at_3_is_open() { [ "$(open_at_3)" = "$1" ]; }
 wait_for "the end of the stream's connection" at_3_is_open 1 # the one that asks
 

@@ -96,7 +96,8 @@ refused "florinctl restore" --config "$run/node2.conf" --format
 for n in 2 3; do
     "$florind" --config "$run/node$n.conf" --format --join >/dev/null
 done
-up_or_die # its demo data is there already: the ids say so
+up_or_die
+"$florinctl" cluster open >/dev/null
 for n in 1 2 3; do
     "$florinctl" --endpoints "$(endpoint $n)" --as operator ledger --verify --json >"$run/ledger"
     expect "node $n's seq" "$seq" "$(member seq <"$run/ledger")"

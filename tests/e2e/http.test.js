@@ -119,7 +119,7 @@ test('nothing new gets an id that a URL cannot carry', async () => {
   ];
   for (const [who, path, field] of calls) {
     for (const id of ['.', '..']) assert.equal((await node.request(who, 'POST', `/v1/${path}`, { [field]: id })).body.code, 'bad_id', path);
-    assert.equal((await node.request(who, 'POST', `/v1/${path}`, { [field]: '...' })).status, 201, path);
+    assert.equal((await node.request(who, 'POST', `/v1/${path}`, { [field]: `...${path[0]}` })).status, 201, path);
   }
 });
 

@@ -23,20 +23,18 @@ test('a stopping node does not spin on its closed listener', async (t) => {
   const cluster = await startCluster({ nodes: 1, config });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;
-  const traced = run('strace', ['-f', '-e', 'trace=accept,accept4', '-o', cluster.path('calls'), '-p', node.process.pid]);
+  const traced = run('strace', ['-f', '-e', 'trace=poll,ppoll', '-o', cluster.path('calls'), '-p', node.process.pid]);
   let ended = false;
   traced.catch(() => {}).finally(() => (ended = true));
   await waitFor('strace', async () => {
     await node.request(null, 'GET', '/healthz', undefined, { connection: 'close' });
-    return ended || /accept/.test(readFileSync(cluster.path('calls'), 'utf8'));
+    return ended || /poll/.test(readFileSync(cluster.path('calls'), 'utf8'));
   });
   if (ended) return t.skip('needs strace, and the right to trace');
-  const began = Date.now();
   await node.stop();
   await traced;
-  const failures = readFileSync(cluster.path('calls'), 'utf8').match(/EINVAL/g)?.length ?? 0;
-  // A pause of 10 ms follows each failure, however slow the machine is.
-  assert.ok(failures <= 2 + (Date.now() - began) / 10, `${failures} failed calls`);
+  // A poll of a listener that is shut down returns at once, with this event alone.
+  assert.equal(readFileSync(cluster.path('calls'), 'utf8').match(/revents=POLLHUP\}/g)?.length ?? 0, 0);
 });
 
 for (const length of [255, 480]) {

@@ -114,3 +114,21 @@ for (const release of ['0.8.0', '0.9.0']) {
     assert.match(failure, new RegExp(`This restore has already finished.*florin_restore_over=${record.generation}`));
   });
 }
+
+test("an earlier release's inventory gets a prometheus.yml that names an Alertmanager", async (t) => {
+  const site = new Workstation(t, '0.9.0');
+  const render = { set_fact: { planned: { text: "{{ lookup('template', 'prometheus.yml.j2') }}" } } };
+  const plan = { shards: { home: { cluster_id: 'c', urls: ['https://127.0.0.1:8444'] } } };
+  for (const [given, targets] of [[{}, '["localhost:9093"]'], [{ florin_alertmanagers: 'a:1 b:2' }, '["a:1", "b:2"]']]) {
+    const { text } = assertPasses(await site.collection.play(site.dir, [{ hosts: 'florin[0]', tasks: [render] }], { plan, ...given }));
+    assert.ok(text.includes(`alertmanagers:\n    - static_configs: [{targets: ${targets}}]`), text);
+  }
+});
+
+test('the upgrade names the step for an archiver that uploads without a recipient', async (t) => {
+  const site = new Workstation(t, '0.9.0');
+  const play = { hosts: 'florin', tasks: site.collection.tasks('upgrade', 'Check that the archiver will start again') };
+  const upgrade = (archiver) => site.collection.play(site.dir, [play], { is_archiver: true, planned: {}, found: { facts: { archiver } } });
+  assertPasses(await upgrade({ uploads: true, encrypts: true }));
+  assert.match((await upgrade({ uploads: true, encrypts: false })).failure, /Add --recipient to ARCHIVE_OPTIONS/);
+});

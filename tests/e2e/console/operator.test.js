@@ -229,6 +229,7 @@ test("a new person cannot get a name in use, and a further key keeps the person'
   await tab.open('staff');
   await (await tab.prepare('Create staff key', { Name: 'temp', Role: 'auditor' })).click();
   await tab.see('Someone has or had this name', tab.dialog);
+  tab.errors.length = 0; // the browser logs the 409
   await tab.page.keyboard.press('Escape');
   await tab.follow('temp');
   await tab.perform('Create key', {});

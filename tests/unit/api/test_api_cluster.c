@@ -71,6 +71,7 @@ static void leadership_is_handed_over(void **state)
     assert_problem(r, 400, "malformed");
     rig_post(r, "/v1/cluster/transfer", "{\"to\":8}"); /* TARGET_THAT_LOSES */
     assert_problem(r, 409, "transfer_refused");
+    assert_null(strstr(rig_text(r, "title"), "not transferred")); /* another node leads now */
     r->backend.transfer_result = RESULT_REFUSED;
     rig_post(r, "/v1/cluster/transfer", "{\"to\":9}");
     assert_problem(r, 409, "transfer_refused");

@@ -39,20 +39,25 @@ static bool listens(int fd)
     return poll(&p, 1, 0) == 0;
 }
 
+static void shut(const char *listen, int port)
+{
+    descriptors_wake_listener(descriptors_shut_listener(listen, port));
+}
+
 static void one_of_two_addresses_is_shut(void **state)
 {
     int first = listener("127.0.0.1", 0), port = port_of(first);
     int second = listener("127.0.0.2", port);
 
     (void)state;
-    descriptors_shut_listener("127.0.0.3:0", port);
-    descriptors_shut_listener("127.0.0.1:0", port == 1 ? 2 : 1);
-    descriptors_shut_listener("[127.0.0.1:0", port); /* no address at all */
+    shut("127.0.0.3:0", port);
+    shut("127.0.0.1:0", port == 1 ? 2 : 1);
+    shut("[127.0.0.1:0", port); /* no address at all */
     assert_true(listens(first));
-    descriptors_shut_listener("127.0.0.1:0", port);
+    shut("127.0.0.1:0", port);
     assert_false(listens(first));
     assert_true(listens(second));
-    descriptors_shut_listener("[127.0.0.2]:0", port); /* as an IPv6 one would be written */
+    shut("[127.0.0.2]:0", port); /* as an IPv6 one would be written */
     assert_false(listens(second));
     close(first);
     close(second);
@@ -63,7 +68,7 @@ static void a_port_alone_is_any_address(void **state)
     int fd = listener("0.0.0.0", 0), other = listener("127.0.0.1", 0);
 
     (void)state;
-    descriptors_shut_listener("8081", port_of(fd));
+    shut("8081", port_of(fd));
     assert_false(listens(fd));
     assert_true(listens(other));
     close(fd);
@@ -87,7 +92,7 @@ static void connections_stay(void **state)
     assert_true(descriptor_peer_end(served, &far) && descriptor_own_end(client, &own));
     assert_int_equal(far.port, own.port);
     assert_string_equal(far.address, "127.0.0.1");
-    descriptors_shut_listener("127.0.0.1:0", port_of(served));
+    shut("127.0.0.1:0", port_of(served));
     assert_false(listens(fd));
     assert_int_equal(write(client, "x", 1), 1);
     assert_int_equal(read(served, &byte, 1), 1);
