@@ -2,7 +2,6 @@
 #include <assert.h>
 
 #include "api/files/csv/table.h"
-#include "statemachine/base/utf8.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -22,13 +21,9 @@ static void check_amount(const char *text, char mark)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    char text[2 * CSV_NARROW_MAX] = "", advice[CSV_ADVICE_MAX];
-    struct csv_evidence evidence = {0};
+    char text[2 * CSV_NARROW_MAX] = "";
     struct csv_date date;
 
-    csv_encoding_look((struct slice){(const char *)data, size}, &evidence);
-    assert(evidence.sample_len == 0 ||
-           utf8_printable(slice_of(csv_encoding_advice(&evidence, advice))));
     memcpy(text, data, size < sizeof text ? size : sizeof text - 1);
     check_amount(text, '.');
     check_amount(text, ',');

@@ -57,9 +57,11 @@ async function assertVerifies(site) {
 /** Sends recorded requests again, each at its time, because a signature covers that. */
 async function repeat(site, exchanges, volatile) {
   for (const { time, shard, method, path, key, headers, payload, status, response } of exchanges) {
+    // The recorded imports are repeated ones, which now have to say so.
+    const body = path === '/v1/imports/players' ? JSON.stringify({ ...JSON.parse(payload), existing: true }) : payload;
     const answer = await waitFor(`${method} ${path}`, async () => {
       site.setClocks(time);
-      const attempt = await send(site.shards[shard].nodes[0].url, method, path, { key, headers, body: payload });
+      const attempt = await send(site.shards[shard].nodes[0].url, method, path, { key, headers, body });
       assert.ok(attempt.status !== 503 && attempt.status !== 504, attempt.text);
       return attempt;
     });

@@ -134,6 +134,7 @@ test('finance reconciles a dropped file whose columns need mapping', async (t) =
   const [From, To] =
     [-2, 2].map((days) => new Date(Date.now() + days * 864e5).toISOString().slice(0, 10));
   await tab.fill({ 'Issued by': 'hub88', From, To, 'Amount column': 'Umsatz €' });
+  await tab.button('Ignore').click();
   await tab.navigate(() => tab.button('Reconcile').click());
   for (const kind of ['Missing in ledger', 'Missing in file', 'Mismatched', 'Duplicated']) {
     assert.equal(await tab.stat(kind).textContent(), `${kind}1`);
@@ -159,7 +160,7 @@ test('finance downloads a report, and its link keeps the choices', async (t) => 
   const csv = await tab.download('CSV');
   assert.equal(csv.name, 'ggr_2020-01-01_2099-12-31.csv');
   const query = 'from=2020-01-01&to=2099-12-31&tz=Europe/Malta&group_by=provider&format=csv';
-  assert.equal(readFileSync(csv.path, 'utf8'), await read(`/reports/ggr?${query}`));
+  assert.equal(readFileSync(csv.path, 'utf8'), `\ufeff${await read(`/reports/ggr?${query}`)}`);
   assert.equal(readFileSync((await tab.download('Excel')).path, 'latin1').slice(0, 2), 'PK');
 });
 
@@ -282,7 +283,7 @@ test('support changes a rule set, confirms a rise and passes on a request to ret
   });
   await cluster.ok('platform', 'POST', '/v1/players', { id: 'ruled', rule_set: 'strict' });
   const players = [{ id: 'ruled', status: 'self_excluded', until: '2020-01-01T00:00:00Z' }];
-  await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+  await cluster.ok('platform', 'POST', '/v1/imports/players', { players, existing: true });
   const limits = [{ ...limit, amount: '80' }, { ...limit, kind: 'net_deposit', amount: '70', set_by: 'operator' }];
   await cluster.ok('platform', 'PATCH', '/v1/players/ruled', { limits });
   await tab.open('player', { id: 'ruled' });
