@@ -349,9 +349,11 @@ END
     helm template a-parent-with-a-long-name parent | kubectl delete --wait=false -f -
 )
 
+has_no_claim() { [[ $(kubectl get pvc -o name) != *florin-* ]]; }
+
 # A ledger of its own, which the previous release founds, is upgraded under bets.
 scenario_previous() (
-    local pod player stream began nodes=(florin-home-{0,1,2}) old=${PREVIOUS:?}/cluster-config/deploy/kubernetes
+    local pod player stream began old=${PREVIOUS:?}/cluster-config/deploy/kubernetes
     scrape() { curl -sSk "https://$(pod_field "$1" .status.podIP):8443/metrics" -w '%{http_code}' "${@:2}" | tail -c 300; }
     mkdir previous && cd previous
     cp -r ../{chart,florin-kube.sh} .
@@ -377,11 +379,11 @@ END
 
     sed -i s/florin:previous/florin:1/ my.yaml
     guide upgrade
-    all_ready
+    wait_for "every node" kubectl wait --for condition=Ready pod/florin-home-{0,1,2}
     ctl cluster upgrade --yes --without-sessions studio
     began=$(date +%s)
     more_bets
-    for pod in "${nodes[@]}"; do
+    for pod in florin-home-{0,1,2}; do
         scrape "$pod" | grep -F 'florinctl key add prometheus'
         scrape "$pod" --oauth2-bearer "$(monitor_key)" | grep '200$'
     done
@@ -393,9 +395,8 @@ END
         diff - <(sort acknowledged) || die "the ledger differs from the acknowledged bets"
 
     helm uninstall florin --wait
-    kubectl get pvc -o name | grep florin- | xargs kubectl delete --wait=false
+    kubectl delete pvc -l app.kubernetes.io/instance=florin --wait=false
     kubectl delete configmap/florin-home-founded secret/florin-{keys,monitor,home-tls}
-    has_no_claim() { [[ $(kubectl get pvc -o name) != *florin-* ]]; }
     wait_for "the volumes to go" has_no_claim
 )
 

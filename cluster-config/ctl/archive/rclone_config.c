@@ -23,7 +23,8 @@ static int read_config(const char *path, struct bytes *text, struct fault *fault
     char block[4096];
 
     if (file == NULL) {
-        return fault_set(fault, "cannot read %s: %s", path, strerror(errno));
+        fault_set(fault, "cannot read %s: %s", path, strerror(errno));
+        return -1;
     }
     for (size_t n;
          text->len <= CONFIG_BYTES_MAX && (n = fread(block, 1, sizeof block, file)) > 0;) {

@@ -404,7 +404,8 @@ command_restore() {
     done
     for pod in "${restored[@]}"; do node "$pod" resume; done
     [[ $shards = home || " ${options[*]:-} " = *" --drill "* ]] || await "the repair" admin shard repair
-    [ "$shards" != home ] && [[ " ${options[*]:-} " = *" --drill "* ]] || add_monitor_key # the point may be older than that key
+    # The point may be older than Prometheus's key. The shards of a drill copy cannot take a new one.
+    [[ $shards != home && " ${options[*]:-} " = *" --drill "* ]] || add_monitor_key
     echo "Restored and closed. Continue with docs/operating/reopening.md."
 }
 
