@@ -5,7 +5,7 @@
 #define FLORIN_RECONCILE_ITEM_H
 
 #include "api/files/csv/number.h"
-#include "node/reporting/movement.h"
+#include "api/backend/movement.h"
 #include "statemachine/types/record.h"
 
 enum { ITEM_NO_TIME = -1 };

@@ -49,6 +49,7 @@ const ACCESS = {
     POST /v1/approvals/{approval}/approve
     POST /v1/approvals/{approval}/reject
     POST /v1/reconciliations/{id}/resolve
+    POST /v1/players/{player}/labels
     POST /v1/players/{player}/notes
     DELETE /v1/players/{player}/notes/{id}
     POST /v1/bonuses
@@ -86,6 +87,7 @@ const ACCESS = {
     GET /v1/players/{player}/bonuses/{id}
     GET /v1/game-weights
     GET /v1/players/{player}/free-rounds
+    GET /v1/players/{player}/labels
     GET /v1/players/{player}/notes
     GET /v1/free-rounds/bets
     GET /v1/free-rounds/{id}
@@ -107,6 +109,7 @@ const ACCESS = {
     GET /v1/events/stream
     GET /v1/held-wins
     GET /v1/ledger
+    GET /v1/ledger/figures
     GET /v1/ledger/position
     GET /v1/ledger/stream
     GET /v1/payments

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
 
+import { assertTotals } from '../e2e/analysis/support.js';
 import { files, verify } from '../e2e/archive/support.js';
 import { startReceiver } from '../e2e/events/publisher.js';
 import { assertFails, PATIENT, plan, restoreNode } from '../e2e/restore/support.js';
@@ -218,6 +219,15 @@ test('a round that a merge has misstated verifies with a warning', async (t) => 
   for (const command of [['verify', '--shard', 'home'], ['ledger', '--verify'], ['verify', site.path('backups/home.backup')]]) {
     assert.match(await site.home.ctlOk(...command), new RegExp(`warning.*ledger record ${seq} ends a round .*\\(2 such`));
   }
+});
+
+test('the totals of merged duplicate players equal the reports', async (t) => {
+  const [site, postgres] = await Promise.all([openFixture(t, '0.3.0/merged'), startPostgres()]);
+  t.after(() => postgres.stop());
+  await site.start();
+  await site.home.ctlOk('export', '--totals', '--postgres', postgres.url);
+  assert.ok((await assertTotals(site.home.nodes[0], postgres)).has('corrections'));
+  assert.equal(await postgres.query('SELECT count(*) - count(DISTINCT player) FROM florin.players'), '0');
 });
 
 test('the raise survives a kill at each of its syncs', async (t) => {

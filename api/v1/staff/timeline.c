@@ -4,8 +4,8 @@
  * Changes come newest first. Rejected ones are left out after the page is read, so a page can be
  * short or empty and still have a `next`.
  *
- * The timeline has only a player's creation, updates and new passwords. An entry shows what a
- * request asked for, and not what was in force afterwards: a higher limit appears when it is
+ * The timeline has only a player's creation, updates, labels and new passwords. An entry shows what
+ * a request asked for, and not what was in force afterwards: a higher limit appears when it is
  * requested, before its cooling-off period. A block or self-exclusion that reaches its end leaves
  * no entry.
  *
@@ -90,8 +90,8 @@ static void put_currencies(struct writer *w, struct slice list)
 
 void timeline_put_change(struct writer *w, struct slice name, struct slice value)
 {
-    static const char *const texts[] = {"status",   "next_status", "time_zone",
-                                        "metadata", "rule_set",    "reason"};
+    static const char *const texts[] = {"status",   "next_status", "time_zone", "metadata",
+                                        "rule_set", "reason",      "name",      "value"};
     static const char *const flags[] = {"frozen", "withdrawals_locked", "lapses", "keep_records",
                                         "erase"};
     char player[ID_MAX + 1];
@@ -115,6 +115,8 @@ void timeline_put_change(struct writer *w, struct slice name, struct slice value
         put_currencies(w, value);
     } else if (slice_is(name, "until_ms") && slice_number(value, &number) == 0) {
         render_put_time(w, "until", number);
+    } else if (slice_is(name, "since_ms") && slice_number(value, &number) == 0) {
+        render_put_time(w, "since", number);
     } else if (slice_is(name, "next_until_ms") && slice_number(value, &number) == 0) {
         render_put_time(w, "next_until", number);
     } else if (slice_is(name, "returns_at_ms") && slice_number(value, &number) == 0) {
@@ -135,6 +137,7 @@ static const char *type_of(const struct action *a)
     }
     return slice_is(a->call, "player_create")   ? "created"
            : slice_is(a->call, "player_update") ? "updated"
+           : slice_is(a->call, "player_label")  ? "labeled"
            : slice_is(a->call, "password_set")  ? "password_set"
                                                 : NULL;
 }
@@ -162,8 +165,7 @@ static void write_event(struct listing *l, const struct listed *listed)
     writer_close_map(w);
 }
 
-/* Selects the player's shard. 404 if there is no such player. */
-static int find_player(struct listing *l)
+int timeline_find_player(struct listing *l)
 {
     const struct query q = {QUERY_PLAYER, .player = l->query.id};
     struct ticket *held;
@@ -189,7 +191,7 @@ int handle_timeline(struct exchange *x)
     l.query.id = slice_of(x->ids[0]);
     writer_open_map(&x->w);
     if (listing_parameters(&l, 0, parameters, sizeof parameters / sizeof *parameters) != 0 ||
-        listing_resume(&l, after) != 0 || find_player(&l) != 0 ||
+        listing_resume(&l, after) != 0 || timeline_find_player(&l) != 0 ||
         listing_write_page(&l, "events", write_event) != 0) {
         return -1;
     }

@@ -14,4 +14,9 @@ void timeline_put_change(struct writer *w, struct slice name, struct slice value
 /* Writes the member `limits`, unless the detail has none. */
 void timeline_put_limits(struct writer *w, struct slice detail);
 
+struct listing;
+
+/* Selects the shard of the player l->query.id. 0, or -1 with 404 if there is no such player. */
+int timeline_find_player(struct listing *l);
+
 #endif

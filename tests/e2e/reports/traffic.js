@@ -33,6 +33,10 @@ export class Traffic {
     for (let i = 0; i < count; i++) await this.random.pick(this.#actions).call(this);
   }
 
+  addPlayers(...players) {
+    this.#players.push(...players);
+  }
+
   async setUp() {
     const { cluster } = this;
     await cluster.ctlOk('currency', 'add', 'JPY', 0, '--if-missing');

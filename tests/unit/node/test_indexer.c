@@ -12,7 +12,7 @@
 
 #include "node/reporting/database/sql.h"
 #include "node/reporting/indexer.h"
-#include "node/reporting/movement.h"
+#include "api/backend/movement.h"
 #include "statemachine/types/command_spec.h"
 #include "tests/unit/support/ledger_fixture.h"
 
@@ -254,7 +254,7 @@ static void test_every_recorded_type_has_a_movement(void **state)
         bool recorded = spec != NULL && spec->flow != FLOW_UNRECORDED;
 
         if (recorded != (movement_of(type) != NULL)) {
-            fail_msg("node/reporting/movement.c and command_spec.c disagree on type %u", type);
+            fail_msg("api/backend/movement.c and command_spec.c disagree on type %u", type);
         }
     }
 }

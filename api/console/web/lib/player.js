@@ -67,6 +67,10 @@ function presentStatusText({ status, until, lapses, return_wait_s: wait, returns
 export const statusText = (state, player) =>
   presentStatusText(state, player) + (state.next_status ? `, then blocked ${endText(state.next_until, player)}` : '');
 
+/** @param {PlayerEvent} event */
+const labelText = ({ name, value, since = '' }) =>
+  `Label ${name} = ${value}${Date.parse(since) > 0 ? `, since ${formatTime(since)}` : ''}`;
+
 /**
  * An event has what was asked for. A higher limit, a removal or looser terms apply only later, if at all.
  * @param {PlayerEvent & {isOutlasted?: boolean}} event
@@ -75,7 +79,7 @@ export const statusText = (state, player) =>
 export function eventLines(event, player) {
   const { type, status, frozen, limits = [], reminder_s: reminder, currencies } = event;
   const lines = [
-    type !== 'updated' && label(type),
+    type === 'labeled' ? labelText(event) : type !== 'updated' && label(type),
     status && statusText({ ...event, status }, player),
     event.next_status && (event.isOutlasted ? 'Block without effect: the break or self-exclusion lasts longer'
       : `After the break or self-exclusion: blocked ${endText(event.next_until, player)}`),

@@ -50,6 +50,7 @@
  * @typedef {Replace<Schemas['Principal'], 'role', Kind>} Principal
  * @typedef {Schemas['RateList']['rates'][number]} Rate
  * @typedef {Schemas['Reconciliation']} Reconciliation
+ * @typedef {Schemas['Labels']} Labels
  * @typedef {Schemas['RefusedRequest']} Refused
  * @typedef {Schemas['RecentTransactions']} Recent
  * @typedef {Schemas['RefusedRequests']} RefusedList

@@ -18,7 +18,7 @@ import { button, card, clipped, money, muted, stats } from '../ui/widgets.js';
 
 /** The chart's horizontal axis is the first of these that the report has. */
 const AXES =
-  ['kind', 'day', 'month', 'game', 'provider', 'gateway', 'player', 'campaign', 'segment',
+  ['kind', 'day', 'week', 'month', 'game', 'provider', 'gateway', 'player', 'campaign', 'segment',
     'account', 'currency'];
 
 /** @param {string} term Such as "-wins". */
@@ -56,10 +56,13 @@ export function reportTotals(rows, always, sums) {
 /**
  * @param {Row[]} rows
  * @param {string} axis
+ * @param {boolean} isRanked
  * @returns {string[]} Days without a row are included, so that time runs evenly.
  */
-function axisValues(rows, axis) {
-  const values = [...new Set(rows.map((row) => row[axis]))].sort();
+function axisValues(rows, axis, isRanked) {
+  const values = [...new Set(rows.map((row) => row[axis]))];
+  if (isRanked) return values;
+  values.sort();
   if (axis !== 'day') return values;
   const days = [];
   for (let day = values[0]; day <= values.at(-1); day = addDays(day, 1)) days.push(day);
@@ -70,8 +73,9 @@ function axisValues(rows, axis) {
  * @param {Report} report
  * @param {string[]} bars
  * @param {boolean} partial
+ * @param {boolean} [isRanked]
  */
-export function reportChart({ rows }, bars, partial) {
+export function reportChart({ rows }, bars, partial, isRanked = false) {
   const axis = AXES.find((name) => name in rows[0]) ?? 'currency';
   const currencies = [...new Set(rows.map((row) => row.currency))];
   const choice = select('', currencies, '', { 'aria-label': 'Charted in', onchange: draw });
@@ -79,17 +83,17 @@ export function reportChart({ rows }, bars, partial) {
 
   function draw() {
     const own = rows.filter((row) => row.currency === choice.value);
-    const values = axisValues(own, axis);
+    const values = axisValues(own, axis, isRanked);
     const groups = values.map((value) => own.filter((row) => row[axis] === value));
     const series = bars.map((name) =>
       ({ name: label(name), values: groups.map((group) => sum(group.map((row) => row[name]))) }));
-    const format = { day: formatDay, kind: label, account: accountName }[axis];
+    const format = { day: formatDay, week: formatDay, kind: label, account: accountName }[axis];
     fill(plot,
       barChart(values.map((value) => format?.(value) ?? value ?? 'None'), series, choice.value));
   }
 
   draw();
-  return card(`By ${axis}${partial ? ', this page only' : ''}`, plot,
+  return card(`By ${axis}${partial || isRanked ? ', this page only' : ''}`, plot,
     currencies.length > 1 && choice);
 }
 
@@ -161,8 +165,9 @@ function columnOf({ name, type }) {
 /**
  * @param {Report} report
  * @param {string} tz
+ * @param {(name: string) => Partial<Column<Row>>} [ranking] What makes a column of numbers rank the report.
  */
-export function reportTable({ report, columns: all, rows, as_of_seq, shards }, tz) {
+export function reportTable({ report, columns: all, rows, as_of_seq, shards }, tz, ranking) {
   if (report === 'exceptions') return exceptionTable(rows, tz);
   if (report === 'statement') return statementTable(rows, tz);
   // A report that has both columns gives the same figure in each.
@@ -172,7 +177,8 @@ export function reportTable({ report, columns: all, rows, as_of_seq, shards }, t
   const omitted = unused.map(({ name }) => label(name)).join(', ');
   const positions = shards?.map((shard) => `${formatCount(shard.as_of_seq)} (${shard.id})`);
   return [
-    table(rows, columns.filter((column) => !unused.includes(column)).map(columnOf)),
+    table(rows, columns.filter((column) => !unused.includes(column))
+      .map((column) => ({ ...columnOf(column), ...(column.type !== 'text' && ranking?.(column.name)) }))),
     h('p', 'note', `As of ledger entry ${positions?.join(', ') ?? formatCount(as_of_seq)}.`,
       omitted && ` Zero or empty in these rows: ${omitted}.`),
   ];

@@ -3,14 +3,14 @@
 import { get } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
-import { href } from '../lib/router.js';
+import { href, refresh, remember } from '../lib/router.js';
 import { label } from '../lib/text.js';
 import { foldedFilters } from '../ui/folded-filters.js';
 import { field, input, labelled, select } from '../ui/form.js';
 import { load, paged } from '../ui/load.js';
 import { periodFields } from '../ui/period.js';
 import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
-import { card, empty, pageHeader, tabs } from '../ui/widgets.js';
+import { button, card, empty, notice, pageHeader, tabs } from '../ui/widgets.js';
 import { filteredDownloads, reportChart, reportTable, reportTotals } from './report-views.js';
 
 /**
@@ -20,7 +20,7 @@ import { filteredDownloads, reportChart, reportTable, reportTotals } from './rep
 const REPORTS = [
   {
     name: 'ggr',
-    groups: ['day', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game',
+    groups: ['day', 'week', 'month', 'provider', 'game', 'day,provider', 'month,provider', 'provider,game',
       'segment', 'month,segment'],
     bars: ['bets', 'ggr'],
     totals: ['bets', 'wins', 'ggr', 'bonus_cost', 'ngr', 'jackpot_wins', 'written_off'],
@@ -28,7 +28,7 @@ const REPORTS = [
   },
   {
     name: 'payments',
-    groups: ['day', 'month', 'gateway', 'day,gateway', 'month,gateway', 'segment', 'month,segment'],
+    groups: ['day', 'week', 'month', 'gateway', 'day,gateway', 'month,gateway', 'segment', 'month,segment'],
     bars: ['deposits', 'withdrawals'],
     totals: ['deposits', 'withdrawals', 'net'],
     sums: [['net', 'deposits', 'unallocated', '-withdrawals', '-refunds', '-chargebacks']],
@@ -95,6 +95,36 @@ function filterFields({ name, groups }, params, currencies) {
   ];
 }
 
+const TOP = '100';
+const UNRANKED = { sort: '', order: '' };
+
+/** @param {Params} changes */
+function showAgain(changes) {
+  remember(changes);
+  refresh();
+}
+
+/**
+ * A first click puts the highest first, and a second the lowest. Amounts compare only within one
+ * currency, so a click chooses the first row's if the filter has none.
+ * @param {Params} query
+ * @param {string} currency
+ */
+const rankingOf = (query, currency) => (/** @type {string} */ name) => ({
+  ranked: query.sort === name ? /** @type {const} */ (query.order === 'lowest' ? 'ascending' : 'descending') : undefined,
+  rank: () => showAgain({
+    sort: name,
+    order: query.sort === name && query.order !== 'lowest' ? 'lowest' : 'highest',
+    currency: query.currency || (query.in ? '' : currency),
+  }),
+});
+
+/** @param {Params} query */
+const rankingNotice = ({ sort, order, currency, in: target }) => sort && notice('info',
+  `Ranked by ${label(sort)} in ${target || currency}, ${order === 'lowest' ? 'lowest' : 'highest'} first. ` +
+  `The table and the downloads have the top ${TOP} of all rows.`,
+  button('Show all rows', () => showAgain(UNRANKED), 'small'));
+
 /**
  * @param {Definition} report
  * @param {Params} query
@@ -109,10 +139,10 @@ function results({ name, bars, totals, sums = [], limit = 400 }, query) {
       return div('card', empty('Nothing in this period', 'Try other dates or filters.', 'report'));
     }
     return [
-      totals && div('card', load(() => get(path, { ...query, group_by: 'currency', limit }),
+      totals && div('card', load(() => get(path, { ...query, ...UNRANKED, top: '', group_by: 'currency', limit }),
         ({ rows }) => reportTotals(rows, totals, sums))),
-      bars && reportChart(page, bars, partial),
-      card('Figures', reportTable(page, query.tz), name === 'statement' &&
+      bars && reportChart(page, bars, partial, Boolean(query.sort)),
+      card('Figures', reportTable(page, query.tz, rankingOf(query, page.rows[0].currency)), name === 'statement' &&
         h('a', { href: href('statement', { id: query.player, from: query.from, to: query.to }) },
           'Version for the player')),
     ];
@@ -125,6 +155,8 @@ export function reportsPage(params) {
   const sections = div('slot');
   const downloads = filteredDownloads(report.name, downloadQuery);
   let query = params;
+  /** @type {Params | undefined} Other filters may have other columns, so their change ends a ranking. */
+  let ranking = params.sort ? { sort: params.sort, order: params.order, top: TOP } : undefined;
 
   /** @param {Params} values */
   function show(values) {
@@ -136,9 +168,11 @@ export function reportsPage(params) {
       href: href('reports', { name, from, to, tz, currency, segment, exclude_segment, all_segments }),
       current: name === report.name,
     }))));
-    query = { ...values, ...segmentQuery(values) };
+    query = { ...values, ...segmentQuery(values), ...ranking };
+    if (!ranking) remember(UNRANKED);
+    ranking = undefined;
     if (report.name === 'trial-balance') query.from = '';
-    return [segmentNotice(query), results(report, query)];
+    return [segmentNotice(query), rankingNotice(query), results(report, query)];
   }
 
   function downloadQuery() {

@@ -14,6 +14,8 @@ import { aligned } from './widgets.js';
  * @property {(row: T) => string} [currency] Shown after the amount.
  * @property {(row: T) => string} [tone] The class of the amount.
  * @property {string} [class] `num`, `wrap`, `actions`, `secondary`, or `wide` (hidden on small screens).
+ * @property {() => unknown} [rank] Makes the title a button.
+ * @property {'ascending' | 'descending'} [ranked] The rows are in this order of the column.
  */
 
 /**
@@ -61,6 +63,8 @@ export function table(rows, columns, ifEmpty, { stacked = false, remark } = {}) 
   if (rows.length === 0 && ifEmpty) return ifEmpty;
   const shown = columns.filter((column) => column !== false).map((column) => ({
     title: column.title,
+    rank: column.rank,
+    ranked: column.ranked,
     classes: [column.class, column.amount && 'num'].join(' ').trim(),
     cells: cellsOf(column, rows),
   }));
@@ -72,7 +76,9 @@ export function table(rows, columns, ifEmpty, { stacked = false, remark } = {}) 
   const remarkRow = (content) => !isBlank(content) && h('tr', 'remark', h('td', { class: 'wrap', colspan: shown.length }, content));
   // Focusable, so that the keyboard can scroll it.
   return div({ class: stacked || stacks(shown) ? 'table stacks' : 'table', tabindex: 0 }, h('table', {},
-    h('thead', {}, h('tr', {}, shown.map(({ title, classes }) =>
-      h('th', classes, title || h('span', 'unseen', 'Actions'))))),
+    h('thead', {}, h('tr', {}, shown.map(({ title, classes, rank, ranked }) =>
+      h('th', { class: classes, 'aria-sort': ranked }, rank
+        ? h('button', { type: 'button', title: `Rank by ${title}`, onclick: rank }, title)
+        : title || h('span', 'unseen', 'Actions'))))),
     h('tbody', {}, rows.map((row, i) => [rowAt(i), remarkRow(remark?.(row))]))));
 }

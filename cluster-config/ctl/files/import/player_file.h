@@ -19,7 +19,8 @@ enum {
     IMPORT_RULE_SETS_MAX = 64,
     IMPORT_COUNTERPARTS_MAX = 256,
     IMPORT_CELL_BYTES_MAX = 512, /* of an id */
-    IMPORT_TYPES = 7,            /* of transactions */
+    IMPORT_LABELS_MAX = 8,
+    IMPORT_TYPES = 7, /* of transactions */
 };
 
 enum player_field {
@@ -104,6 +105,13 @@ struct player_row {
     nanos limits[IMPORT_LIMITS], used[IMPORT_LIMITS]; /* -1: none */
 };
 
+/* --map label.NAME=COLUMN. Both texts borrow from the option. */
+struct import_label {
+    struct slice name;
+    const char *header;
+    int column;
+};
+
 struct player_file {
     struct ctl *ctl;
     const struct import_form *form;
@@ -111,6 +119,8 @@ struct player_file {
     struct zone *zone;
     const char *mapped[IMPORT_FIELDS]; /* by --map, or NULL */
     int columns[IMPORT_FIELDS];
+    struct import_label labels[IMPORT_LABELS_MAX];
+    size_t n_labels;
     int dropped[IMPORT_FIELDS];                 /* by csv_table_find_dropped */
     const char *pending_words[CSV_COLUMNS_MAX]; /* of each column that is not imported, or NULL */
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];

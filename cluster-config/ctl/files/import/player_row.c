@@ -241,6 +241,19 @@ static int read_player(struct player_file *f, struct player_row *row, struct fau
     return read_amounts(f, row, fault) != 0 ? -1 : read_status(f, row, fault);
 }
 
+static int check_labels(const struct player_file *f, struct fault *fault)
+{
+    for (const struct import_label *l = f->labels; l < f->labels + f->n_labels; l++) {
+        const struct slice value = csv_text(&f->table, l->column);
+
+        if (value.len > 0 && !id_valid(value)) {
+            return csv_cell_error(&f->table, l->column, fault,
+                                  "expected a label of " SHORT_ID_RULE);
+        }
+    }
+    return 0;
+}
+
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
 {
     struct csv_table *t = &f->table;
@@ -261,5 +274,8 @@ int player_file_row(struct player_file *f, struct player_row *row, struct fault 
         return -1;
     }
     row->is_total |= row->currency != NULL && row->currency->total_line == t->row.line;
-    return row->is_total ? read_total(f, row, fault) : read_player(f, row, fault);
+    if (row->is_total) {
+        return read_total(f, row, fault);
+    }
+    return check_labels(f, fault) != 0 ? -1 : read_player(f, row, fault);
 }
