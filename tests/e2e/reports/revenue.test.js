@@ -61,7 +61,7 @@ test('a free spin on a paid stake counts in GGR', async () => {
   assert.deepEqual(await revenue(), [31, 0, -25]);
 });
 
-test('jackpots are a part of wins, net of rollbacks, and the last column', async () => {
+test('jackpots are a part of wins, net of rollbacks, and follow the older columns', async () => {
   const { player, play } = await newPlayer('100');
   await play('bets', { amount: '30' });
   await play('wins', { amount: '5' });
@@ -69,7 +69,7 @@ test('jackpots are a part of wins, net of rollbacks, and the last column', async
   await play('rollbacks', { original: (await play('wins', { amount: '70', kind: 'jackpot' })).id });
   assert.deepEqual(await figures(player, 'ggr', ['wins', 'jackpot_wins', 'ggr']), [1_000_005, 1_000_000, -999_975]);
   const csv = await home.ctlOk('report', 'ggr', '--segment', player, '--group-by', 'game', '--format', 'csv');
-  assert.match(csv, /,written_off,jackpot_wins\r?\n.*,1000000\.00000\r?\n$/);
+  assert.match(csv, /,written_off,jackpot_wins,cash_revenue\r?\n.*,1000000\.00000,-999975\.00000\r?\n$/);
 });
 
 test('exceptions keep or leave out providers', async () => {
@@ -98,7 +98,7 @@ test('ggr shows what level 9 wrote off', async (t) => {
   await play('rollbacks', { original: win.id });
   for (const group_by of ['currency', 'provider']) {
     const [row] = await allRows(old.nodes[0], 'ggr', { group_by });
-    assert.deepEqual([Object.keys(row).at(-2), Number(row.written_off), Number(row.ggr)], ['written_off', 30, 40]);
+    assert.deepEqual([Object.keys(row).at(-3), Number(row.written_off), Number(row.ggr)], ['written_off', 30, 40]);
   }
 });
 

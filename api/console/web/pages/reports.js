@@ -111,7 +111,7 @@ function showAgain(changes) {
  * @param {string} currency
  */
 const rankingOf = (query, currency) => (/** @type {string} */ name) => ({
-  ranked: query.sort === name ? /** @type {const} */ (query.order === 'lowest' ? 'ascending' : 'descending') : undefined,
+  ranked: query.sort === name ? /** @type {'ascending' | 'descending'} */ (query.order === 'lowest' ? 'ascending' : 'descending') : undefined,
   rank: () => showAgain({
     sort: name,
     order: query.sort === name && query.order !== 'lowest' ? 'lowest' : 'highest',
