@@ -1,0 +1,40 @@
+// The CPU time that a scrape and a request with a wrong key cost one node: node cost.js PROVIDERS
+import { randomUUID } from 'node:crypto';
+import { readdirSync, readFileSync } from 'node:fs';
+
+import { startCluster } from '../../e2e/support/cluster.js';
+import { show, spread } from '../reports/support.js';
+
+const PROVIDERS = Number(process.argv[2]);
+const [PLAYERS, RUNS] = [50, 3];
+const cluster = await startCluster({ nodes: 1, config: { log_level: 'warn' } });
+const [node] = cluster.nodes;
+
+/** Microseconds of CPU for each call, in the given threads. */
+async function cost(threads, calls, call) {
+  const used = () => threads.reduce((sum, id) => sum + parseInt(readFileSync(`/proc/${node.process.pid}/task/${id}/schedstat`, 'utf8')), 0);
+  const runs = [];
+  for (let run = 0; run < RUNS; run++) {
+    const before = used();
+    for (let i = 0; i < calls; i++) await call();
+    runs.push((used() - before) / 1000 / calls);
+  }
+  return spread(runs, 'us');
+}
+
+try {
+  const items = (type) => Array.from({ length: PLAYERS }, (_, i) => ({ type, id: randomUUID(), player: `p${i}`, currency: 'EUR', amount: '1' }));
+  for (let i = 0; i < PLAYERS; i++) await cluster.addPlayer(`p${i}`, '10');
+  for (let i = 0; i < PROVIDERS; i++) {
+    await cluster.ok('operator', 'POST', '/v1/providers', { id: `studio-${i}`, require_session: false });
+    const key = await cluster.addKey(`studio-${i}`, 'provider');
+    await cluster.ok(key, 'POST', '/v1/batches', { transactions: [...items('bet'), ...items('win'), { ...items('bet')[0], player: 'nobody' }] });
+  }
+  show(`a scrape with ${PROVIDERS} providers`, await cost(readdirSync(`/proc/${node.process.pid}/task`), 200, () => node.request(null, 'GET', '/metrics')));
+  const mainLoop = [node.process.pid];
+  const bet = (key) => node.request(key, 'POST', '/v1/bets', {});
+  show('main loop: a wrong secret', await cost(mainLoop, 3000, () => bet(`${cluster.keys.provider.split('.')[0]}.wrong`)));
+  show('main loop: an unknown key id', await cost(mainLoop, 3000, () => bet(`${randomUUID()}.wrong`)));
+} finally {
+  await cluster.stop();
+}
