@@ -95,3 +95,13 @@ test('a win that a stricter policy rejects is listed', async () => {
   assert.equal(outcome(await post(key, 'wins', money(player, '25', { bet: 'unknown' }))), 'invalid_bet');
   assert.deepEqual(await listedAs(player, 'rejected_win'), [25]);
 });
+
+test('an early win is listed if only the rollback of its bet follows', async () => {
+  const player = await newPlayer();
+  const bet = unique('t');
+  const { id } = await play('wins', player, '25', { bet });
+  await send('provider', 'rollbacks', money(player, undefined, { original: bet }));
+  assert.deepEqual(await listedAs(player, 'win_without_stake'), [0]);
+  await send('provider', 'rollbacks', money(player, undefined, { original: id }));
+  assert.deepEqual(await listedAs(player, 'win_without_stake'), []);
+});
