@@ -38,7 +38,8 @@ static int stands_alone(const struct state *s, const struct record *win, struct 
         return -1;
     }
     return row.rolled_by == 0 &&
-           (rc == 0 || bet.transaction.rolled_by != 0 || win_awaits_voided_play(&row));
+           (rc == 0 || bet.transaction.rolled_by != 0 || win_awaits_voided_play(&row) ||
+            (row.is_for_round && row.lacks_stake));
 }
 
 static bool may_be_marked(const struct feed_entry *entry)

@@ -188,7 +188,7 @@ struct m_note {
     unsigned imported_in; /* of an imported record: likewise, where the other wallet counted it */
     bool is_fee;
     enum hold_cause cause;  /* of a win or adjustment that was held at level 10 */
-    bool is_for_round;      /* of such a win: its protocol has one win for all bets of a round */
+    bool is_for_round;      /* of a win: its protocol has one win for all bets of a round */
     bool lacks_stake;       /* the record has left a paid win without its stake */
     bool has_retake;        /* of a release */
     bool splits_anew;       /* of a release: its basis replaces that of its win */

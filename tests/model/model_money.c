@@ -352,7 +352,7 @@ static void note_stake(struct model *m, const struct deed *d, bool rejects_paid_
     struct m_note *note = &m->notes[m->seq - 1];
 
     note->cause = m->level_10 && r->held ? d->cause : HOLD_CAUSE_NONE;
-    note->is_for_round = m->level_10 && r->held && (m->call.flags & PLAY_SETTLES_ROUND);
+    note->is_for_round = m->level_10 && (m->call.flags & PLAY_SETTLES_ROUND);
     note->splits_anew = d->splits_anew;
     note->lacks_stake =
         rejects_paid_bet ||

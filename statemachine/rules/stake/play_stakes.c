@@ -35,9 +35,17 @@ static bool is_result(const struct record *r)
     return r->type == COMMAND_SETTLE || (r->type == COMMAND_WIN && win_settles(r));
 }
 
-static bool is_unnamed_payment(const struct record *r)
+static bool is_unnamed_payment(const struct state *s, const struct record *r)
 {
-    return r->type == COMMAND_SETTLE ? r->bet.len == 0 : win_is_unnamed(r);
+    struct transaction row = {0};
+
+    if (r->bet.len == 0) {
+        return r->type == COMMAND_SETTLE || win_is_unnamed(r);
+    }
+    if (r->type == COMMAND_WIN && r->amount_minor > 0) {
+        TRY(state_transaction_of, s, r, &row);
+    }
+    return row.is_for_round;
 }
 
 bool play_stakes_read(const struct state *s, const struct record *member, struct play_stakes *play)
@@ -66,7 +74,7 @@ bool play_stakes_read(const struct state *s, const struct record *member, struct
             const uint64_t until = related.rolled_by != 0 ? related.rolled_by : UINT64_MAX;
 
             result_until = is_result(r) ? MAX(result_until, until) : result_until;
-            play->has_unnamed_payment |= related.rolled_by == 0 && is_unnamed_payment(r);
+            play->has_unnamed_payment |= related.rolled_by == 0 && is_unnamed_payment(s, r);
             continue;
         }
         if (has_bet && !play->is_current && (r->seq < result_until || r->seq == round.leg.since)) {

@@ -15,7 +15,7 @@ struct play_stakes {
     unsigned n_returned; /* by the provider */
     unsigned n_voided;   /* by staff */
     uint64_t voided[PLAY_RECORDS_MAX];
-    bool has_unnamed_payment; /* a win or a settle that names no bet stands */
+    bool has_unnamed_payment; /* a win or a settle stands that is not for one bet alone */
     /* Whether it is the round's last play. An earlier one may be several plays, because a close
      * leaves no record. */
     bool is_current;

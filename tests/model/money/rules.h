@@ -61,6 +61,8 @@ enum hold_cause model_fate_of(struct model *m, const struct record *bet);
 const struct record *model_lost_stake(struct model *m, const struct command *credit, uint64_t from);
 /* For a win or settle that names only its round. */
 enum hold_cause model_fate_of_round(struct model *m, const struct command *credit);
+/* Whether a stake of the round's last play is voided, and staff have voided one at level 10. */
+bool model_has_voided_stake(struct model *m, const struct command *win);
 enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d); /* for a new win */
 /* The stakes of one play, which are among the records from `from` to before `to`. */
 struct m_stakes {

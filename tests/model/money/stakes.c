@@ -87,8 +87,7 @@ enum hold_cause model_fate_of_round(struct model *m, const struct command *credi
                : HOLD_CAUSE_NONE;
 }
 
-/* Whether a stake of the round's last play is voided, and staff have voided one at level 10. */
-static bool has_voided_stake(struct model *m, const struct command *win)
+bool model_has_voided_stake(struct model *m, const struct command *win)
 {
     const uint64_t since = model_round(m, win->principal, win->player, win->round)->leg_since;
 
@@ -121,7 +120,7 @@ enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d)
                                      : needs_play ? model_fate_of_round(m, win)
                                                   : HOLD_CAUSE_NONE;
 
-        return fate == HOLD_CAUSE_NONE && needs_play && has_voided_stake(m, win)
+        return fate == HOLD_CAUSE_NONE && needs_play && model_has_voided_stake(m, win)
                    ? HOLD_CAUSE_STAKE_VOIDED
                    : fate;
     }
@@ -197,7 +196,9 @@ struct m_stakes model_stakes_of_play(struct model *m, const struct record *membe
             play.voided += fate == HOLD_CAUSE_STAKE_VOIDED;
             play.returned += fate == HOLD_CAUSE_STAKE_RETURNED;
         } else if (is_of_play(r, member) && model_stands(m, r)) {
-            play.has_paid |= is_unnamed_win(r) || (r->type == COMMAND_SETTLE && r->bet.len == 0);
+            play.has_paid |= is_unnamed_win(r) || (r->type == COMMAND_SETTLE && r->bet.len == 0) ||
+                             (r->type == COMMAND_WIN && r->bet.len > 0 && r->amount_minor > 0 &&
+                              m->notes[seq - 1].is_for_round);
         }
     }
     return play;

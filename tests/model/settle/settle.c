@@ -387,7 +387,8 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
         return VERDICT_SETTLE_STANDS;
     }
     if (m->level_10 && c->bet.len == 0 && !m->call.has_waiver &&
-        model_fate_of_round(m, d->c) != HOLD_CAUSE_NONE) {
+        (model_fate_of_round(m, d->c) != HOLD_CAUSE_NONE ||
+         (d->asked > 0 && model_has_voided_stake(m, d->c)))) {
         return VERDICT_INVALID_BET;
     }
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
