@@ -31,9 +31,11 @@ static bool is_part(const struct side *rows, size_t i, const struct side *ledger
     return !rows[i].paired && (row->is_instalment || !is_alone);
 }
 
-void parts_add_up(const struct run *run, struct side *rows, size_t n_rows,
-                  const struct side *ledger, size_t n_ledger)
+size_t parts_add_up(const struct run *run, struct side *rows, size_t n_rows,
+                    const struct side *ledger, size_t n_ledger)
 {
+    size_t n_left = 0;
+
     for (size_t first = 0; first + 1 < n_rows; first++) {
         struct item *sum = &rows[first].item;
 
@@ -49,4 +51,11 @@ void parts_add_up(const struct run *run, struct side *rows, size_t n_rows,
         }
         rows[first] = side_of(run, sum);
     }
+    /* If a part stayed, its sum would be taken for a duplicate of that part. */
+    for (size_t i = 0; i < n_rows; i++) {
+        if (!rows[i].paired) {
+            rows[n_left++] = rows[i];
+        }
+    }
+    return n_left;
 }

@@ -122,9 +122,10 @@ int match_items(struct run *run);
 struct side side_of(const struct run *run, const struct item *item);
 
 /* parts.c. Among the rows and ledger items of one id, adds the rows that are parts of one
- * transaction to the first of them, and marks the others as paired. */
-void parts_add_up(const struct run *run, struct side *rows, size_t n_rows,
-                  const struct side *ledger, size_t n_ledger);
+ * transaction to the first of them, and removes the others. No row may be paired yet. Returns the
+ * number of rows that are left. */
+size_t parts_add_up(const struct run *run, struct side *rows, size_t n_rows,
+                    const struct side *ledger, size_t n_ledger);
 
 /* settles.c. Call settles_note for every scanned record. If the comparison is of a win that the
  * ledger lacks, settles_find then sets its `settle` or `settles_unknown`. It may start another scan

@@ -272,6 +272,18 @@ test("Adyen's instalments are added up, and a row that is listed twice is not", 
   assert.deepEqual(brief(await compare(file(['Settled', 30, 1], ['Settled', 30, 1]))), ['mismatched pi_1', 'duplicated pi_1']);
 });
 
+test('instalments that the ledger lacks are one missing payment, and no duplicate', async () => {
+  const { differences } = await compare([ADYEN, SETTLED, ...Array(3).fill('P9,al:9,SettledInstallment,EUR,,20')]);
+  assert.deepEqual(differences.map((d) => [d.kind, d.id, d.file_amount]), [['missing_in_ledger', 'P9', '60.00000']]);
+});
+
+test('instalments match a deposit that was booked before the scanned time', async () => {
+  const day = (n) => new Date(Date.now() + n * 86_400_000).toISOString();
+  const rows = [20, 21, 22].map((n) => `pi_1,al:1,SettledInstallment,EUR,,20,${day(n)}`);
+  const kinds = async (lines) => brief(await compare([`${ADYEN},Creation Date`, ...lines], { from: day(19), to: day(23) }));
+  assert.deepEqual(await kinds(rows), await kinds([`pi_1,al:1,Settled,EUR,,60,${day(20)}`]));
+});
+
 test("a payment counts in the period of its first instalment, and a refund's instalments are added up", async () => {
   const adyen = await new Adyen(cluster, 'parts').create();
   for (const each of [payment('I1', 'al', 60_00), event('REFUND', 'R7', 'I1', 30_00)]) assert.equal(await adyen.deliver(each), 200);
