@@ -4,10 +4,13 @@
  * be skipped as a title, or be read in the wrong columns. So a row is taken for a second header if
  * it has no number, shares a name with the header, and consists mostly of column names.
  *
+ * A header above may share no name, as when it is in another language. So three or more words are
+ * a header too, under any separator, if the next row has as many cells and a number among them.
+ *
  * Sorting a sheet together with its header leaves data above that header. A row there is taken for
  * data if it has numbers, dates and words in the same columns as the first row below the header.
  *
- * Both tests go by appearance. If one errs above the header, the option `header_line` decides. */
+ * These tests go by appearance. If one errs above the header, the option `header_line` decides. */
 #include "api/files/csv/other_headers.h"
 
 #include <inttypes.h>
@@ -26,6 +29,16 @@ bool csv_starts_with_number(const char *text)
     return digits > 0 && strchr(".,-/:", text[digits]) != NULL;
 }
 
+static bool has_number(const struct slice *cells, int n)
+{
+    for (int i = 0; i < n; i++) {
+        if (csv_starts_with_number(cells[i].base)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool is_in_header(const struct csv_table *t, struct slice name)
 {
     for (int i = 0; i < t->header.n_cells; i++) {
@@ -41,10 +54,8 @@ static bool are_names(const struct csv_table *t, const struct slice *cells, int 
 {
     int filled = 0, shared = 0, known = 0;
 
-    for (int i = n; i-- > 0;) {
-        if (csv_starts_with_number(cells[i].base)) {
-            return false;
-        }
+    if (has_number(cells, n)) {
+        return false;
     }
     for (int i = 0; i < n; i++) {
         filled += cells[i].len > 0;
@@ -65,12 +76,12 @@ static bool splits_into_names(const struct csv_table *t, struct slice line)
     char copy[LINE_BYTES_MAX], *rest = copy;
     int n = 0;
 
-    if (strpbrk(line.base, ",;\t|") == NULL) {
+    if (strpbrk(line.base, CSV_SEPARATORS) == NULL) {
         return false;
     }
     snprintf(copy, sizeof copy, "%s", line.base);
     while (rest != NULL && n < CSV_COLUMNS_MAX) {
-        cells[n++] = slice_of(strsep(&rest, ",;\t|"));
+        cells[n++] = slice_of(strsep(&rest, CSV_SEPARATORS));
     }
     return are_names(t, cells, n);
 }
@@ -124,6 +135,38 @@ static bool is_data(const struct csv_table *t, const struct csv_row *row,
     return alike >= 2 && (numbers > 0 ? 2 * alike > filled && unlike <= 1 : alike == filled);
 }
 
+static int refuse_above(uint64_t other, uint64_t header, struct fault *fault)
+{
+    return fault_set(fault,
+                     JOINED ". If all above the second is a title, set header_line "
+                            "(--header-line) to %" PRIu64,
+                     other, header, header);
+}
+
+/* Fails if the rows above the header have the shape of a table under this separator. */
+static int check_unknown_table(const struct csv_table *t, char separator, struct fault *fault)
+{
+    enum { NAMES_MIN = 3 }; /* a title often has two columns, as in "Created,2026-03-31" */
+    struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, separator, fault);
+    struct fault unreadable; /* the separator is then not that of a table */
+    struct csv_row row;
+    uint64_t other = 0;
+    int width = 0, rc = r != NULL ? 0 : -1;
+
+    while (rc == 0 && csv_reader_next(r, &row, &unreadable) == 1 && row.line < t->header.line) {
+        if (!has_number(row.cells, row.n_cells)) {
+            other = row.n_cells >= NAMES_MIN ? row.line : 0;
+            width = row.n_cells;
+        } else if (other != 0 && row.n_cells >= NAMES_MIN && row.n_fields >= width) {
+            rc = refuse_above(other, t->header.line, fault);
+        } else {
+            other = 0;
+        }
+    }
+    csv_reader_close(r);
+    return rc;
+}
+
 int csv_check_above(struct csv_table *t, const struct csv_row *sample, struct fault *fault)
 {
     struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, t->separator, fault);
@@ -134,10 +177,7 @@ int csv_check_above(struct csv_table *t, const struct csv_row *sample, struct fa
 
     while (rc == 0 && csv_reader_next(r, &row, fault) == 1 && row.line < header) {
         if (other != 0) {
-            rc = fault_set(fault,
-                           JOINED ". If all above the second is a title, set header_line "
-                                  "(--header-line) to %" PRIu64,
-                           other, header, header);
+            rc = refuse_above(other, header, fault);
         } else if (t->options.begins_section != NULL &&
                    t->options.begins_section(t->options.context, &row)) {
             t->header.line = row.line;
@@ -154,6 +194,9 @@ int csv_check_above(struct csv_table *t, const struct csv_row *sample, struct fa
         t->has_title = true;
     }
     csv_reader_close(r);
+    for (const char *each = CSV_SEPARATORS; rc == 0 && *each != '\0'; each++) {
+        rc = check_unknown_table(t, *each, fault);
+    }
     return rc;
 }
 

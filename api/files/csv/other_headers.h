@@ -5,6 +5,8 @@
 
 #include "api/files/csv/table.h"
 
+#define CSV_SEPARATORS ",;\t|" /* those that are detected */
+
 /* Whether the text starts as an amount or a date does. A name such as "3DS" does not. */
 bool csv_starts_with_number(const char *text);
 

@@ -70,6 +70,37 @@ test('--header-line says that a table above the header is a title', async () => 
   assert.deepEqual(await totals(lines, '--header-line', 4), ['12.75']);
 });
 
+test('a table above the header is no title, even if it shares no name with the header', async () => {
+  for (const above of [
+    ['Saldo,Spieler,Waehrung', '9.50,u0,USD'],
+    ['Spieler;Waehrung;Saldo', 'u0;USD;9,50'],
+    ['Saldo\tSpieler\tWaehrung\tNotiz', '9.50\tu0\tUSD\t'],
+  ]) {
+    assert.match((await run([...above, 'player,currency,balance', 'a,USD,5.50'], '--dry-run')).stderr, /lines 1 and 3 are different headers/);
+    const statement = cluster.write('s.csv', ['March', ...above, 'id,currency,amount', 'b,USD,1.50'].join('\n'));
+    assert.match((await cluster.ctl('reconcile', statement, '--provider', 'demo')).stderr, /lines 2 and 4 are different headers/);
+  }
+  const title = ['Old wallet, Malta, March', 'Created on,2026-03-31', 'Rows,1'];
+  assert.deepEqual(await totals([...title, 'player,currency,balance', 'a,USD,5.50']), ['5.50']);
+});
+
+test('the rows of a player must not give a label two values', async () => {
+  const file = (...tiers) => ['player,currency,balance,tier', `two,USD,1.50,${tiers[0]}`, 'other,USD,2.25,iron', `two,JPY,70,${tiers[1]}`];
+  const map = ['--map', 'label.tier=tier'];
+  const { code, stderr } = await run(file('gold', 'silver'), '--dry-run', ...map);
+  assert.equal(code, 2);
+  assert.match(stderr, /line 4: player 'two' has another label.tier in line 2/);
+  for (const second of ['gold', '']) assert.deepEqual(await totals(file('gold', second), ...map), ['3.75', '70']);
+});
+
+test('a wrong --existing says how to see the players, or that there are none', async () => {
+  await cluster.addPlayer('old1');
+  await cluster.addPlayer('old2');
+  assert.match((await run(['player', 'old1', 'old2'], '--existing', 1)).stderr, /without that option, the command names/);
+  const { code, stderr } = await run(['player', 'fresh'], '--existing', 1);
+  assert.deepEqual([code, /has none of the file's players.*without --existing\n$/.test(stderr)], [1, true]);
+});
+
 test('a header such as balance_cents needs a scale', async () => {
   for (const column of ['balance_cents', 'BalanceInPence', 'AMOUNTMINOR']) {
     const lines = [`player,currency,${column}`, 'a,USD,1000', 'b,USD,250', 'Total,USD,1250'];
