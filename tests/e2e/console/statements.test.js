@@ -166,6 +166,21 @@ test("a report's link shows a colleague the same GGR, and an invalid period has 
   }
 });
 
+test('a link to a report without dates shows a colleague no dates', async () => {
+  const colleague = await openTab(browser, cluster.nodes[0], 'auditor');
+  for (const [page, other] of [['reports', 'Liability'], ['payments', 'Deposits']]) {
+    await tab.open(page, PERIOD);
+    await tab.fill({ From: '', To: '' });
+    await tab.loaded();
+    const links = [tab.page.url()];
+    await tab.navigate(() => tab.main.getByRole('link', { name: other, exact: true }).click());
+    for (const link of [...links, tab.page.url()]) {
+      await colleague.navigate(() => colleague.page.goto(link));
+      assert.doesNotMatch(colleague.page.url(), /from=|to=/, link);
+    }
+  }
+});
+
 test('Overview shows yen without decimals, and Set rate says when a rate lapses', async () => {
   await tab.open('overview', { currency: 'JPY' });
   await tab.see(/9,000 JPY500 held/, tab.stat('Player liability'));

@@ -19,7 +19,7 @@ import { icon } from '../ui/icons.js';
 import { idLink, personLink, transactionLink } from '../ui/links.js';
 import { load, skeleton } from '../ui/load.js';
 import { playerCell, withNames } from '../ui/names.js';
-import { periodFields } from '../ui/period.js';
+import { allTimeLink, periodFields } from '../ui/period.js';
 import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { table } from '../ui/table.js';
 import { badge, button, clipped, empty, money, muted, notice, pageHeader, stats, tabs } from '../ui/widgets.js';
@@ -196,7 +196,7 @@ function filterFields(params, types, [gateways, currencies]) {
   const amount = (/** @type {string} */ name) => input(name, { value: params[name], inputmode: 'decimal', placeholder: 'Any', size: 8 });
   const day = today(knownZone(params.tz ?? zone()));
   return [
-    periodFields({ from: params.to ?? day, to: day, ...params }),
+    periodFields(params.all_time ? params : { from: params.to ?? day, to: day, ...params }),
     field('Type', select('type', [all, ...labelled(types)], params.type)),
     field('Gateway', select('gateway', [all, ...gateways], params.gateway)),
     field('Outcome', select('outcome', [all, ...labelled(['applied', 'rejected'])], params.outcome)),
@@ -246,7 +246,7 @@ export function paymentsPage(params) {
     const own = (current = /** @type {typeof current} */ ({}));
     fill(sections, tabs(TABS.map(({ name }) => ({
       text: name === 'all' ? 'All payments' : label(name),
-      href: href('payments', { tab: name, ...segmentLink(values), type: '' }),
+      href: href('payments', { tab: name, ...segmentLink(values), ...allTimeLink(values), type: '' }),
       current: name === tab.name,
     }))));
     offerDownload(values);

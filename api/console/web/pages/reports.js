@@ -8,7 +8,7 @@ import { label } from '../lib/text.js';
 import { foldedFilters } from '../ui/folded-filters.js';
 import { field, input, labelled, select } from '../ui/form.js';
 import { load, paged } from '../ui/load.js';
-import { periodFields } from '../ui/period.js';
+import { allTimeLink, periodFields } from '../ui/period.js';
 import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { button, card, empty, notice, pageHeader, tabs } from '../ui/widgets.js';
 import { filteredDownloads, reportChart, reportTable, reportTotals } from './report-views.js';
@@ -165,7 +165,7 @@ export function reportsPage(params) {
     downloads.enable();
     fill(sections, tabs(REPORTS.map(({ name }) => ({
       text: label(name),
-      href: href('reports', { name, from, to, tz, currency, segment, exclude_segment, all_segments }),
+      href: href('reports', { name, from, to, tz, currency, segment, exclude_segment, all_segments, ...allTimeLink(values) }),
       current: name === report.name,
     }))));
     query = { ...values, ...segmentQuery(values), ...ranking };

@@ -1,5 +1,6 @@
 // The fields of a report's period.
 /** @import {Params} from '../lib/types.js' */
+import { remember } from '../lib/router.js';
 import { addDays, today, zone, zones } from '../lib/time.js';
 import { dateInput, field, select } from './form.js';
 
@@ -43,6 +44,12 @@ function presets(tz) {
 }
 
 /**
+ * A link's parameter for dates that were cleared, because a link without dates opens on the default period.
+ * @param {Params} values
+ */
+export const allTimeLink = ({ from, to }) => ({ all_time: from || to ? '' : 'true' });
+
+/**
  * The address gets the dates, not the preset, so a link shows the same figures tomorrow.
  * @param {Params} params
  * @param {{isRange?: boolean, allTime?: boolean}} [options] Unless `isRange`, only the last day
@@ -54,7 +61,8 @@ export function periodFields(params, { isRange = true, allTime = false } = {}) {
   const periods = () => ({ ...(allTime && { 'All time': ['', ''] }), ...presets(tz.value) });
   const names = Object.keys(periods());
   const dates = `${[params.from, params.to]}`;
-  const initial = dates === ',' ? names[0]
+  const withoutDates = params.all_time && !allTime ? 'Custom' : names[0];
+  const initial = dates === ',' ? withoutDates
     : (!params.tz && chosen.dates === dates && chosen.preset) ||
       names.find((name) => `${periods()[name]}` === dates);
   const preset = select('', [...names, 'Custom'], initial ?? 'Custom');
@@ -68,6 +76,9 @@ export function periodFields(params, { isRange = true, allTime = false } = {}) {
   applyPreset();
   for (const control of [preset, tz]) control.addEventListener('change', applyPreset);
   for (const date of [from, to]) date.addEventListener('change', () => (preset.value = 'Custom'));
+  for (const control of allTime ? [] : [preset, from, to]) {
+    control.addEventListener('change', () => remember(allTimeLink({ from: from.value, to: to.value })));
+  }
   from.hidden = !isRange;
   const range = isRange ? [field('Period', preset), field('From', from)] : [from];
   return [...range, field(isRange ? 'To' : 'At the end of', to), field('Time zone', tz)];
