@@ -72,7 +72,7 @@ test('if_seq stops staff who have not seen the latest win', async () => {
   const ctl = (...args) => home.ctl('round', ...args);
   assert.match((await ctl('void', r.id('v'), r.round, ...options, seen.if_seq)).stderr, /stale/);
   assert.match((await ctl('void', r.id('v'), r.round, ...options, 'x')).stderr, /--if-seq/);
-  await home.ctlOk('round', 'settle', r.id('s'), r.round, 'EUR', '7', ...options, last_seq);
+  await home.ctlOk('round', 'settle', r.id('s'), r.round, 'EUR', '7', '--total-win', '58', ...options, last_seq);
   assert.equal(+(await r.read()).provisional, 7);
   assert.deepEqual(await r.exceptions(), [['unmatched_settle', 7]]);
   await r.staff(`transactions/${r.id('s')}:settle/void`);

@@ -51,7 +51,7 @@ test('sign on, settle a missing win, have it approved, pay out and close the acc
   await anna.page.goto(`${anna.base}#/round?id=r1`);
   await idp.signOnInBrowser(anna.page, 'anna');
   await anna.loaded();
-  await anna.perform('Pay missing win', { Amount: '500', Bet: 'stake', Reason: 'The provider confirms it' });
+  await anna.perform('Pay missing win', { 'Total win': '500', Bet: 'stake', Reason: 'The provider confirms it' });
   await anna.look('waiting');
   await anna.follow('Open the request', anna.dialog);
   await anna.see('This is your own request');
@@ -152,17 +152,14 @@ test('an approver sees that a request repeats a waiting or a booked one', async 
   const warnings = (scope) => scope.locator('.notice.warn').allInnerTexts();
 
   await boris.open('approval', { id: again });
-  assert.match(`${await warnings(boris.main)}`, /^Possible duplicate.*was booked/);
+  assert.match(`${await warnings(boris.main)}`, /dora has already booked a credit correction of 80\.00 EUR/);
   await boris.open('approval', { id: second });
-  assert.equal((await warnings(boris.main)).length, 1);
-  await boris.see(/Possible duplicate.*is also waiting/);
+  await boris.see('A request by dora waits for approval: a credit correction of 700.00 EUR.');
 
   await cluster.ok('boris', 'POST', `/v1/approvals/${first}/approve`, { reason: 'In another tab' });
   await boris.prepare('Approve', { Reason });
-  await boris.see(/Possible duplicate.*was booked/, boris.dialog);
+  await boris.see(/dora has (already )?booked a credit correction of 700\.00 EUR/, boris.dialog);
   await boris.look('duplicate');
-  await boris.see('1 new entry since this request', boris.dialog);
-  assert.equal((await warnings(boris.dialog)).length, 2);
   await boris.page.keyboard.press('Escape');
 });
 

@@ -24,19 +24,18 @@ async function warningsOf(action, values) {
   return (await boss.dialog.locator('.notice.warn').allTextContents()).join();
 }
 
-test('a missing win and an assignment warn of an equal correction', async () => {
+test('a missing win and an assignment warn of earlier corrections', async () => {
   await cluster.addPlayer('ada', '100');
   await play('bets', 'ada', '10');
   for (const amount of ['80', '100']) await ben.post('corrections', correction('ada', amount));
-  for (const [Amount, warning] of [['80', /^Possible duplicate: a correction/], ['81', /^$/]]) {
-    await boss.open('round', { id: 'r', provider: 'demo', player: 'ada' });
-    assert.match(await warningsOf('Pay missing win', { Amount, Reason }), warning);
-  }
+  const warning = /ben has already booked a credit correction of 100\.00 EUR.*correction of 80\.00 EUR/;
+  await boss.open('round', { id: 'r', provider: 'demo', player: 'ada' });
+  assert.match(await warningsOf('Pay missing win', { 'Total win': '81', Reason }), warning);
   await (await new Stripe(cluster, 'cards').create()).deliver(payment('pi_stray', 'nobody', 100_00));
   await boss.open('unallocated', { id: 'pi_stray', gateway: 'cards' });
-  assert.match(await warningsOf('Assign', { Player: 'ada', Reason }), /^Possible duplicate: a correction/);
+  assert.match(await warningsOf('Assign', { Player: 'ada', Reason }), warning);
   await boss.open('approval', { id: await junior.ask('unallocated/pi_stray/assign', { gateway: 'cards', player: 'ada', reason: Reason }) });
-  assert.match(await warningsOf('Approve', { Reason }), /^Possible duplicate: a correction[^,]*$/);
+  assert.match(await warningsOf('Approve', { Reason }), warning);
 });
 
 test('a forfeit names the funds as they are now', async () => {

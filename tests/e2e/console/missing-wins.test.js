@@ -14,7 +14,7 @@ test('a missing win that will never come is marked final', async () => {
   await cluster.addPlayer('ola', '5');
   await cluster.ok('provider', 'POST', '/v1/bets', { id: 'b', player: 'ola', currency: 'EUR', amount: '5', round: 'r' });
   await anna.open('round', { id: 'r' });
-  await anna.perform('Pay missing win', { Amount: '3', Reason });
+  await anna.perform('Pay missing win', { 'Total win': '3', Reason });
   await anna.open('reports', { name: 'exceptions', kind: 'unmatched_settle' });
   await anna.follow(/:settle$/);
   await anna.perform('Mark win final', { Reason });
@@ -38,11 +38,12 @@ test('the row, the dialog and the approval show a voided win; Slotegrator is ask
   await anna.see('180.00: Collusion', anna.card('Open rounds'));
   await anna.look('voided-win');
   await anna.button('Pay missing win').click();
-  const warning = /voided a win of 180\.00 EUR in this round .*Collusion/;
-  await anna.see(warning, anna.dialog);
+  await anna.fill({ 'Total win': '180', Reason }, anna.dialog);
   assert.equal(await anna.dialog.locator('[name=bet]').count(), 0);
-  await anna.page.keyboard.press('Escape');
-  await anna.perform('Pay missing win', { Amount: '180', Reason });
+  await anna.button('Review').click();
+  const warning = /has already booked a void of 180\.00 EUR.*Collusion/;
+  await anna.see(warning, anna.dialog);
+  await anna.navigate(() => anna.dialog.locator('> footer .primary').click());
   await anna.button('Close', anna.dialog).click();
   await boss.open('approval', { id: (await read('approvals?player=vic')).approvals[0].approval });
   await boss.see(warning);
@@ -57,7 +58,7 @@ test('the settle of a free spin warns if the bet lacks the reference of its bonu
     await send('provider', 'bets', { ...zero, id: round, round, kind: 'freespin', spins });
     await anna.open('round', { id: round, provider: 'demo', player: 'zoe' });
     await anna.button('Pay missing win').click();
-    await anna.see('The missing amount', anna.dialog);
+    await anna.see('The whole win', anna.dialog);
     assert.equal(/may belong to the bonus fifty/.test(await anna.dialog.textContent()), warns);
     await anna.page.keyboard.press('Escape');
   }

@@ -31,12 +31,11 @@ test('a lost correction that a colleague has made again is not paid by its retry
   await boss.page.reload();
   await boss.button('Resolve').click();
   await boss.button('Retry').click();
-  await boss.see(/^Check what has happened.*Balance now130\.00 EUR.*Correction of 80\.00 EURgoodwillben/, boss.dialog);
+  await boss.see(/ben has already booked a credit correction of 80\.00 EUR.*goodwill/, boss.dialog);
   await boss.look('stale-correction');
   await boss.lookNarrow('stale-correction');
   assert.equal(await balance(cluster, 'ada'), 130);
-  await boss.button('Discard…').click();
-  await boss.navigate(() => boss.button('Discard request').click());
+  await boss.page.keyboard.press('Escape');
   assert.doesNotMatch(await boss.main.textContent(), /unknown outcome/);
   boss.assertNoErrors(REFUSED);
 });
@@ -76,11 +75,11 @@ test('a second refund under the same name is a warning', async () => {
   await boss.see(/already booked under your own name.*Do not pay before/, boss.dialog);
 });
 
-test('a short block from an old tab shows the colleague’s permanent one', async () => {
+test('a short block from an old tab leaves the colleague’s permanent one', async () => {
   await openNew(anna, 'cy');
   await change('cy', { status: 'blocked' });
   await (await anna.prepare('Change status', SHORT_BLOCK)).click();
-  await anna.see(/^Nothing was changed.*Status nowBlocked with no end.*Blocked with no endFraudben/, anna.dialog);
+  await anna.see('This account has changed since your page was loaded', anna.dialog);
   assert.equal((await read('players/cy')).until, undefined);
   await anna.button('Close').click();
   await anna.prepare('Change status', SHORT_BLOCK);
@@ -95,7 +94,8 @@ test('a page that reloads behind a dialog does not renew the dialog’s view', a
   await change('di', { frozen: true });
   await anna.navigate(() => anna.page.evaluate(() => dispatchEvent(new Event('hashchange'))));
   await anna.button('Unfreeze player').click();
-  await anna.see(/^Check what has happened.*Active, frozen.*FrozenFraudben.*UnfrozenTicket 4711anna/, anna.dialog);
+  await anna.see(/account has changed/, anna.dialog);
+  assert.equal((await read('players/di')).frozen, true);
   anna.assertNoErrors(REFUSED);
 });
 

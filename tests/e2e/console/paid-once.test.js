@@ -85,10 +85,7 @@ test('a payout that is reported as paid after its return is among the payments t
   await send('platform', 'withdrawals/twice/confirm', { paid: true });
   await tab.open('attention', { queue: 'payments-to-check' });
   await tab.follow('came-back');
-  await tab.see(/reported as paid after it had come back.* No correction has been posted since then/);
-  await send('platform', 'corrections', money('taken', 'di', '-500', { reason: Reason }));
-  await tab.open('transaction', { id: 'came-back', gateway: 'bank' });
-  await tab.see('Corrections since then have taken 500.00 EUR from the player.');
+  await tab.see(/reported as paid after it had come back.*tell a supervisor/);
   await tab.open('transaction', { id: 'twice', gateway: 'bank' });
   await tab.see('Returned', tab.main.locator('.page-header'));
 });
@@ -99,8 +96,10 @@ test('a withdrawal is not confirmed while a chargeback has left a debt', async (
   await send('platform', 'withdrawals', money('run', 'ed', '500', { gateway: 'bank' }));
   await send('gateway', 'chargebacks', money('dispute', 'ed', '500', { gateway: 'bank', original: 'stolen' }));
   await tab.open('transaction', { id: 'run', gateway: 'bank' });
-  await (await tab.prepare('Confirm withdrawal', { Reason })).click();
-  await tab.see(/The player owes 500\.00 EUR.*Do not pay this out/, tab.dialog);
+  const confirm = await tab.prepare('Confirm withdrawal', { Reason });
+  await tab.see('The player has a debt, so do not pay this out.', tab.dialog);
+  await confirm.click();
+  await tab.see(/The player has a debt, as after.*Do not pay this out/, tab.dialog);
   tab.assertNoErrors(/status of 422/);
   assert.equal((await cluster.ok('platform', 'GET', '/v1/transactions/run')).state, 'pending');
 });

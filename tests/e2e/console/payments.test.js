@@ -61,7 +61,7 @@ test('a key without scopes is told why it cannot end the gateway’s withdrawal'
   const hold = { id: 'theirs', player: 'ann', currency: 'EUR', amount: '1', gateway: 'bank' };
   await cluster.ok('gateway', 'POST', '/v1/withdrawals', hold);
   await tab.open('transaction', { id: 'theirs', gateway: 'bank' });
-  await (await tab.prepare('Cancel withdrawal', { Reason })).click();
+  await tab.prepare('Cancel withdrawal', { Reason });
   await tab.see('Ask an operator for a key with scopes', tab.dialog);
   tab.assertNoErrors(/status of 404/);
 });
@@ -73,6 +73,7 @@ test('a lost response holds nothing twice, though the person goes on in another 
   for (const each of [tab, other]) await each.open('player', { id: 'lost' });
   const second = await tab.prepare('Create withdrawal', request);
   const first = await other.prepare('Create withdrawal', request);
+  await Promise.all([first.waitFor(), second.waitFor()]);
   await other.page.route('**/v1/withdrawals', async (route) => {
     await staff('POST', '/withdrawals', route.request().postDataJSON());
     await route.fulfill({ status: 500, body: '' });
@@ -87,9 +88,11 @@ test('a lost response holds nothing twice, though the person goes on in another 
 });
 
 test('a request that no retry can settle may be discarded', async () => {
-  await tab.page.route('**/v1/withdrawals', (route) => route.fulfill({ status: 500, body: '' }));
   await tab.open('player', { id: 'lost' });
-  await (await tab.prepare('Create withdrawal', { Amount: '1', Gateway: 'bank' })).click();
+  const confirm = await tab.prepare('Create withdrawal', { Amount: '1', Gateway: 'bank' });
+  await confirm.waitFor();
+  await tab.page.route('**/v1/withdrawals', (route) => route.fulfill({ status: 500, body: '' }));
+  await confirm.click();
   await tab.button('Discard…').click();
   await tab.navigate(() => tab.button('Discard request').click());
   assert.doesNotMatch(await tab.main.innerText(), /unknown outcome/);

@@ -22,6 +22,7 @@ const Reason = 'Ticket 4711';
 const send = (who, path, body) => cluster.ok(who, 'POST', `/v1/${path}`, body);
 const play = (type, player, amount, more) =>
   send('provider', `${type}s`, { id: `${player}-${type}`, player, currency: 'EUR', amount, ...more });
+const NO_PREVIEW = /status of 409/; // payments have none at this file's feature level
 const openWin = (player) => tab.open('transaction', { id: `${player}-win`, provider: 'demo' });
 
 async function winner(player) {
@@ -38,7 +39,7 @@ test('a withdrawal outruns a void that waits for approval', async () => {
   assert.deepEqual(await tab.funds(), ['Available 500.00 −500.00 0.00']);
   await send('gateway', 'withdrawals', payment('ann', '500', 'ann-out'));
   await early.click();
-  await tab.see('Nothing was changed', tab.dialog);
+  await tab.see(/Nothing was booked.*a withdrawal of 500\.00 EUR/, tab.dialog);
   tab.assertNoErrors(/status of 409/);
 
   await tab.open('approval', { id });
@@ -76,7 +77,7 @@ test('each dialog shows the funds before and after', async () => {
     [win, 'Release win', {}, ['Available 0.00 +400.00 400.00', gone], 'Malfunction'],
     [win, 'Void win', {}, [none, gone]],
     [round, 'Void round', {}, ['Available 0.00 +10.00 10.00', gone]],
-    [round, 'Pay missing win', { Amount: '7' }, ['Available 0.00 +7.00 7.00', kept], 'Malfunction'],
+    [round, 'Pay missing win', { 'Total win': '407' }, ['Available 0.00 +7.00 7.00', kept], 'Malfunction'],
     [['player', { id: 'cy' }], 'Post correction', { Amount: '7' }, ['Available 0.00 +7.00 7.00', kept]],
     [['player', { id: 'cy' }], 'Grant bonus', { Amount: '7', Wagering: '5' }, [none, kept, 'Bonus funds 0.00 +7.00 7.00']],
   ]) {
@@ -96,6 +97,7 @@ test('staff reverse the refund of an unallocated payment, and assign it', async 
   await tab.perform('Reverse refund', { Reason });
   await tab.perform('Assign', { Player: 'di', Reason });
   assert.equal(await balance(cluster, 'di'), 100);
+  tab.assertNoErrors(NO_PREVIEW);
 });
 
 test('the reversal of a partly confirmed refund shows both people what returns', async () => {
@@ -110,6 +112,7 @@ test('the reversal of a partly confirmed refund shows both people what returns',
     await (await tab.prepare(action, { Reason })).waitFor();
     assert.match((await tab.verdict()).result, /makes 70\.00.EUR/);
   }
+  tab.assertNoErrors(NO_PREVIEW);
 });
 
 test('a write-off is shown although the withdrawals cannot be listed', async () => {

@@ -81,8 +81,8 @@ test('confirming a payout', async () => {
   const inRow = await anna.main.locator('.notice.warn').allTextContents();
   await anna.open(...ofPayment(payout));
   assert.deepEqual(await anna.main.locator('.notice.warn').allTextContents(), inRow);
-  assert.deepEqual((await review(anna, inQueue('withdrawals', payout, 'Confirm'), { Reason })).shown.warnings, inRow);
-  assert.match(inRow.join('\n'), /^The player’s withdrawals are locked.*\nThe player owes 450.00 EUR/);
+  assert.match(`${(await review(anna, inQueue('withdrawals', payout, 'Confirm'), { Reason })).shown.warnings}`, /are locked, so do not pay this out/);
+  assert.match(inRow.join('\n'), /^The player's withdrawals are locked.*\nThe player owes 450.00 EUR/);
 
   await lock('ann', false);
   await cluster.addPlayer('ann', '450'); // repays the debt
@@ -96,8 +96,12 @@ test('cancelling a payout that someone has tried to confirm', async () => {
   await compare([inQueue('withdrawals', payout, 'Cancel'), ofPayment(payout, 'Cancel withdrawal')],
     { 'The gateway’s records show that it was not paid': true, Reason },
     /^This gives 20.00 EUR of held money back to the player.\nbank tried to confirm this withdrawal/);
-  const { shown } = await review(boss, ofPayment(payout, 'Book as paid'), { Reason });
-  assert.match(`${shown.result}\n${shown.warnings}`, /^This books 20.00 EUR as paid out.*\nbank tried to confirm/);
+  await lock('bo', false);
+  await send('platform', 'withdrawals', { id: 'own', player: 'bo', currency: 'EUR', amount: '20', gateway: 'bank' });
+  await lock('bo', true);
+  await post('platform', 'withdrawals/own/confirm', {});
+  const { shown } = await review(boss, ofPayment('own', 'Book as paid'), { Reason });
+  assert.match(`${shown.result}\n${shown.warnings}`, /^This books 20.00 EUR as paid out[^]* tried to confirm/);
 });
 
 test('creating a payout, and booking its return', async () => {
@@ -116,9 +120,9 @@ test('refunds, chargebacks and their reversals', async () => {
   await send('platform', 'bonuses', terms('di', '200', { deposit: { gateway: 'bank', id: deposit.id } }));
   for (const type of ['refund', 'chargeback']) {
     await compare([ofPayment(deposit.id, `Book ${type}`)], { Reference: `di-${type}`, Reason },
-      /^This takes 50.00 EUR from the player.\nThis forfeits a bonus with 200.00 EUR/);
+      /^This takes 250.00 EUR from the player \(50.00 less available[^]*\nThis forfeits a bonus with 200.00 EUR/);
     const { id } = await pay(`${type}s`, 'di', '5', { original: earlier.id });
-    await compare([ofPayment(id, `Reverse ${type}`)], { Reason }, /^This gives 5.00 EUR back to the player.$/);
+    await compare([ofPayment(id, `Reverse ${type}`)], { Reason }, /^This gives 5.00 EUR back to the player./);
   }
 });
 
@@ -128,7 +132,7 @@ test('releasing and voiding a held win', async () => {
   await voidWin((await play('wins', 'ed', '80')).id);
   const { id } = await play('wins', 'ed', '2000');
   await compare([inQueue('held-wins', id, 'Release'), ofWin(id, 'Release win')], { Reason },
-    /^This makes 2,000.00 EUR of held money available to the player.\n.*voided a win of 80.00 EUR.*Collusion/);
+    /^This makes 2,000.00 EUR of held money available to the player.\n.*a void of 80.00 EUR.*Collusion/);
   await compare([inQueue('held-wins', id, 'Void'), ofWin(id, 'Void win')], { Reason },
     /^This takes 2,000.00 EUR from the player \(2,000.00 less held\).$/);
 });
@@ -148,7 +152,7 @@ test('voids during a payout', async () => {
   await compare([ofWin(win, 'Void win')], { Reason }, /^This takes 500.00 EUR from the player \(50.00 less available, 450.00 more debt\).$/);
   await compare([ofRound('gus', 'Void round')], { Reason }, /^This takes 490.00 EUR from the player \(50.00 less available, 440.00 more debt\).$/);
   const { id: second } = await play('bets', 'gus', '10');
-  await compare([ofWin(second, 'Void bet')], { Reason }, /^This gives the player 10.00 EUR.\nThis round has paid a win of 500.00 EUR/);
+  await compare([ofWin(second, 'Void bet')], { Reason }, /^This gives the player 10.00 EUR.$/);
 });
 
 test('paying a missing win, marking it final, and voiding the win that replaced it', async () => {
@@ -157,7 +161,7 @@ test('paying a missing win, marking it final, and voiding the win that replaced 
   await voidWin((await play('wins', 'hal', '80')).id);
   const button = 'Pay missing win';
   await compare([ofPlayer('hal', button, 'Open rounds'), ofPlayer('hal', button, 'History', { view: 'rounds' }), ofRound('hal', button)],
-    { Amount: '80', Reason }, /^This gives the player 80.00 EUR.\n.*voided a win of 80.00 EUR/);
+    { 'Total win': '80', Reason }, /^This gives the player 80.00 EUR.\n[^]*a void of 80.00 EUR/);
   assert.equal((await review(boss, ofRound('hal', 'Close round'), { Reason })).shown.result, 'This closes the round, and moves no money.');
 
   await cluster.addPlayer('ida', '100');
@@ -190,10 +194,12 @@ test('unallocated payments and gateway events', async () => {
   await compare([inQueue('kept-events', 'lost-payout', 'Dismiss')], { Reason }, /^This drops a gateway event of 18.00 EUR/);
 });
 
-test('a queue warns of a request that already waits, as the page does', async () => {
+test('a queue shows a request that already waits, and the page warns of it', async () => {
   await cluster.addPlayer('lou');
   const { id } = await play('wins', 'lou', '3000');
   assert.equal((await post('anna', `transactions/${id}/void`, { provider: 'demo', reason: Reason })).status, 202);
-  const { shown } = await review(boss, inQueue('held-wins', id, 'Release'), { Reason });
-  assert.match(`${shown.warnings}`, /^Another request about this transaction is waiting for approval: void/);
+  await boss.open('attention', { queue: 'held-wins' });
+  await boss.see('Awaits approval', boss.main.getByRole('row', { name: id }));
+  const { shown } = await review(boss, ofWin(id, 'Release win'), { Reason });
+  assert.match(`${shown.warnings}`, /^A request by anna waits for approval: a void/);
 });

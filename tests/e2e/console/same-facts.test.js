@@ -118,7 +118,7 @@ test('what the allowance counts is not called the amount', async () => {
   await send('boss', `approvals/${id}/approve`, { reason: 'Seen' });
   assert.equal(await availableOf('fay'), 100);
   assert.match(shown.join('\n'), /Amount: All that is left of the deposit of 50.00 EUR[^]*Value for the allowance: 250.00 EUR/);
-  assert.equal(result, 'This takes all that is left of the deposit from the player.');
+  assert.equal(result, 'This takes 250.00 EUR from the player (50.00 less available, 200.00 less in bonus funds).');
   await boss.open('approval', { id });
   assert.equal((await boss.verdict(boss.main)).result, 'This took 250.00 EUR from the player (50.00 less cash, 200.00 less in bonus funds).');
 });
@@ -189,8 +189,8 @@ const WORDS = {
   not_paid: 'but it was not paid', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
 };
-/** A dry run never waits, a request that waits keeps no maximum or revision, and a key that has an allowance may not send `paid`. */
-const NEVER_WAITS = ['dry_run', 'max_write_off', 'if_revision', 'paid'];
+/** A dry run never waits, a request that waits keeps no maximum, revision or view, and a key that has an allowance may not send `paid`. */
+const NEVER_WAITS = ['dry_run', 'max_write_off', 'if_revision', 'since_seq', 'seen', 'paid'];
 
 /** For each operation of the API, requests that together use all of its fields. */
 async function waitingRequests(player) {
@@ -227,7 +227,7 @@ async function waitingRequests(player) {
     ['releaseWin', `wins/${player}-win/release`, { ...playing, missing_win: true, without_stake: true, ...await seen('r') }, `${player}-win`],
     ['voidTransaction', 'transactions/stake/void', { ...playing, ...await seen('stuck') }, 'Transaction: stake'],
     ['voidRound', 'rounds/stuck/void', { id: 'end', ...playing, ...await seen('stuck') }, 'Round: stuck'],
-    ['settleRound', 'rounds/stuck/settle', money('owed', player, '15.25', { bet: 'stake', ...playing, ...await seen('stuck') })],
+    ['settleRound', 'rounds/stuck/settle', money('owed', player, '15.25', { bet: 'stake', total_win: '15.25', ...playing, ...await seen('stuck') })],
     ['finalizeSettle', 'rounds/r/settle/final', { ...playing, ...await seen('r') }],
     ['reserveWithdrawal', 'withdrawals', pay('for-days', '16.25', { expires_s: days, ...why })],
     ['reserveWithdrawal', 'withdrawals', pay('for-ever', '16.75', { no_expiry: true, resent: true })],

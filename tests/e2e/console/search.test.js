@@ -178,7 +178,7 @@ test('an agent with an email address and a time finds the lost round and settles
   assert.deepEqual(await roundsIn(history), ['spin-2']);
   await look(tab, 'player-rounds');
 
-  await tab.perform('Pay missing win', { Amount: '40', Reason: 'Ticket 7' }, history);
+  await tab.perform('Pay missing win', { 'Total win': '40', Reason: 'Ticket 7' }, history);
   await tab.see('528.00', tab.card('Balances'));
   await tab.see('No round is waiting', open);
   const { type, round, amount } = (await site.ledger('s2')).at(-1);

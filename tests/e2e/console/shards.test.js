@@ -68,7 +68,7 @@ test('a repeated withdrawal, and a repeated chargeback that left a debt, are poi
   const tab = await signIn(t, 'platform');
   for (const [id, earlier] of [[withdrawal, 'out-1'], [chargeback, 'back-1']]) {
     await tab.open('approval', { id });
-    await tab.follow('Open', tab.main.locator('.notice', { hasText: 'Possible duplicate' }));
+    await tab.follow('Open', tab.main.locator('.notice', { hasText: 'has already booked' }));
     await tab.see(earlier, tab.card('Details'));
   }
 });

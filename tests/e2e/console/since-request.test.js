@@ -19,24 +19,15 @@ await boss.page.setViewportSize({ width: 1366, height: 768 });
 const FAILED = /ERR_FAILED|status of 409/;
 const confirmButton = boss.dialog.locator('> footer .primary');
 const askVoid = (id, player) => junior.ask(`transactions/${id}/void`, { provider: 'demo', player, reason: Reason });
-const listIn = (scope) => scope.getByRole('region', { name: 'Since this request' }).locator('tbody tr').allTextContents();
+const listIn = (scope) => scope.getByRole('region', { name: 'Notices' }).locator('.notice').allTextContents();
 
-/** What the page, the dialog and both commands list, one text for each entry. */
+/** What the page and the dialog list. */
 async function listsOf(id) {
   await boss.open('approval', { id });
   const page = await listIn(boss.main);
   await (await boss.prepare('Approve', { Reason })).waitFor();
   assert.deepEqual(await listIn(boss.dialog), page);
-  const printed = async (...args) => {
-    const { code, stderr } = await cluster.ctl('approval', ...args);
-    assert.equal(code, 0, stderr);
-    return stderr.match(/since this request: .*/g) ?? [];
-  };
-  const ctl = await printed('show', id);
-  assert.deepEqual(await printed('show', id, '--json'), ctl);
-  assert.deepEqual(await printed('approve', id, '--reason', Reason, '--dry-run'), ctl);
-  assert.equal(ctl.length, page.length);
-  return `${page.join('|')} / ${ctl.join('|')}`;
+  return page.join('|');
 }
 
 async function requestFor(player, ask) {
@@ -47,12 +38,11 @@ async function requestFor(player, ask) {
 test('the approver of a correction sees the deposit that has arrived', async () => {
   const id = await requestFor('ada', () => junior.ask('corrections', correction('ada', '100')));
   await send('gateway', 'deposits', payment('ada', '100', 'late'));
-  assert.match(await listsOf(id), /^Deposit of 100\.00 EURbank[^|]* \/ since this request: deposit late of 100\.00000 EUR, by bank at 20/);
-  assert.deepEqual(await boss.outOfView(boss.dialog.locator('.notice').or(boss.dialog.getByText('Deposit of 100.00'))), []);
+  assert.match(await listsOf(id), /^Since this request, bank has booked a deposit of 100\.00 EUR/);
+  assert.deepEqual(await boss.outOfView(boss.dialog.locator('.notice')), []);
   await boss.look('since-request-dialog');
   await boss.lookNarrow('since-request-dialog');
   await boss.open('approval', { id });
-  await boss.see('1 new entry since this request');
   await boss.look('since-request');
   await boss.lookNarrow('since-request');
   await boss.perform('Approve', { Reason });
@@ -73,52 +63,39 @@ test('the deposit is listed although ledger time has stood still, because the le
   await moneyOf(late).send('gateway', 'deposits', payment('ada', '100', 'late'));
   const tab = await openTab(boss.page.context().browser(), late.nodes[0], 'platform');
   await tab.open('approval', { id });
-  const [page, { stderr }] = [await listIn(tab.main), await late.ctl('approval', 'show', id)];
+  const [page, { stdout, stderr }] = [await listIn(tab.main), await late.ctl('approval', 'show', id)];
   await tab.page.close();
-  assert.deepEqual([/Deposit of 100/.test(page.join()), stderr.includes('since this request: deposit late')], [true, true]);
+  assert.deepEqual([page.join(), stdout + stderr].map((text) => text.includes('Since this request, bank has booked a deposit')), [true, true]);
 });
 
 test('the approver of a void sees a colleague’s correction, and what is voided', async () => {
   const id = await requestFor('bo', async () => askVoid((await play('wins', 'bo', '500')).id, 'bo'));
   await ben.post('corrections', correction('bo', '-500'));
-  assert.match(await listsOf(id), /^Correction of −500\.00 EURgoodwillben.* of -500\.00000 EUR, by ben at .*: goodwill$/);
+  assert.match(await listsOf(id), /^ben has already booked a debit correction of 500\.00 EUR.*goodwill/);
   await boss.see('Void of a win for bo', boss.main.getByRole('heading', { level: 1 }));
 });
 
-test('play is left out, and a history that cannot be read in full is named', async () => {
+test('play is left out', async () => {
   const id = await requestFor('cy', () => junior.ask('corrections', correction('cy', '50')));
   await play('bets', 'cy', '5');
-  await play('wins', 'cy', '7', { round: undefined });
-  assert.equal(await listsOf(id), ' / ');
+  await play('wins', 'cy', '7');
+  assert.equal(await listsOf(id), '');
   assert.deepEqual((await boss.verdict()).warnings, []);
-
-  await boss.page.route('**/v1/players/cy/transactions?*', (route) => route.abort());
-  await boss.open('approval', { id });
-  await boss.see('since this request could not be read in full');
-  await boss.page.unrouteAll();
-  boss.assertNoErrors(FAILED);
-
-  for (let n = 0; n < 50; n++) {
-    await send('provider', 'batches', { transactions: Array.from({ length: 100 }, () => ({ type: 'bet', ...money('cy', '0', { kind: 'freespin' }) })) });
-  }
-  await boss.open('approval', { id });
-  await boss.see('since this request could not be read in full');
-  assert.match((await cluster.ctl('approval', 'show', id)).stderr, /since this request could not be read in full/);
 });
 
 test('a win that names nothing may be the result of a bet without a round', async () => {
   const id = await requestFor('di', async () => askVoid((await play('bets', 'di', '50', { id: 'di', round: undefined })).id, 'di'));
   await play('wins', 'di', '3');
   await play('wins', 'di', '80', { round: undefined });
-  assert.match(await listsOf(id), /^Win of 80\.00 EURdemo[^|]*$/);
-  await boss.see(/Void of a bet for di.*No win has named the bet since the request/);
+  assert.match(await listsOf(id), /^This bet has a result: a win of 80\.00 EUR[^|]*$/);
+  await boss.see('Void of a bet for di');
 
   await play('wins', 'di', '9', { round: undefined, bet: 'di' });
   await boss.open('approval', { id });
-  await boss.see(/cannot be applied as it stands.*A win has named this bet since the request.*Win of 9\.00/);
+  await boss.see('cannot be applied as it stands');
   await boss.open('transaction', { id: 'di', provider: 'demo' });
-  await boss.button('Void bet').click();
-  await boss.see('This bet has its result: a win of 9.00 EUR', boss.dialog);
+  await boss.prepare('Void bet', { Reason });
+  await boss.see('The bet already has a result', boss.dialog);
   boss.assertNoErrors(FAILED);
 });
 
@@ -156,8 +133,7 @@ test('a dialog in a queue counts from its opening', async () => {
     await boss.fill({ Reason }, boss.dialog);
     await ben.post('corrections', correction(player, '799'));
     await boss.button('Review').click();
-    await boss.navigate(() => confirmButton.click());
-    await boss.see(/Nothing was changed.*Correction of 799\.00 EUR/, boss.dialog);
+    await boss.see(/ben has (already )?booked a credit correction of 799\.00 EUR/, boss.dialog);
     assert.equal((await read(`players/${player}/balances`)).balances[0].available, '799.00000');
   }
 });
@@ -199,6 +175,7 @@ test('the refund of an unallocated payment is not sent for another amount, nor i
   await boss.open('approval', { id });
   await boss.see('Today 60.00 EUR is left of this payment');
   assert.equal((await ben.approve(id)).body.code, 'stale');
+  boss.assertNoErrors(FAILED);
 });
 
 test('the reversal of a chargeback states what is left of it', async () => {

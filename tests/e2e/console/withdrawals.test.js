@@ -27,7 +27,7 @@ test('a payout that will need approval says so first, and then cannot be cancell
   await anna.see(/anna tried to confirm this withdrawal on .*awaits approval. Check at the gateway/);
   await anna.look('payout-waiting');
   assert.equal(await anna.button('Cancel withdrawal').count(), 0);
-  await (await boss.prepare('Cancel', { Reason })).click();
+  await boss.prepare('Cancel', { Reason });
   await boss.see('have an approver reject the request', boss.dialog);
   boss.assertNoErrors(/status of 409/);
   await boss.page.keyboard.press('Escape');

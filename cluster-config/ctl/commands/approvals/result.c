@@ -145,6 +145,14 @@ static json_t *describe_cancellation(const json_t *effect)
                                            ctl_text(effect, "available"), currency);
 }
 
+static json_t *describe_forfeit_of(const json_t *effect)
+{
+    char text[AMOUNT_TEXT_MAX];
+
+    return json_sprintf("takes %s %s in bonus funds from the player",
+                        unsigned_text(net_of(effect), text), ctl_text(effect, "currency"));
+}
+
 /* NULL for a request that sums would misdescribe. */
 static json_t *describe_changes(const json_t *approval, const json_t *changes, bool is_posted)
 {
@@ -154,6 +162,9 @@ static json_t *describe_changes(const json_t *approval, const json_t *changes, b
 
     if (is_of_type(approval, "withdrawal_cancel") && !is_posted && json_array_size(changes) > 0) {
         return describe_cancellation(json_array_get(changes, 0));
+    }
+    if (is_of_type(approval, "bonus_end") && !is_posted && json_array_size(changes) > 0) {
+        return describe_forfeit_of(json_array_get(changes, 0));
     }
     if (!is_told_by_sums(approval)) {
         return NULL;
