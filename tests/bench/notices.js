@@ -120,11 +120,12 @@ function printShares() {
 async function timePlayer(player, entries) {
   await cluster.addPlayer(player, '10000000');
   for (let n = 0; n < entries; n += 1000) await playRounds(player, Math.min(500, entries / 2));
-  const { id } = await send('gateway', 'withdrawals', fields(player, 10, { gateway: 'bank' }));
+  const hold = fields(player, 10, { gateway: 'bank' });
+  for (const sender of ['gateway', 'crm']) await send(sender, 'withdrawals', hold); // a back end has its own ids
   const { last_seq: seq } = await read(`players/${player}`);
   for (const [name, path, body] of [
     ['correction', 'corrections', fields(player, 77, { reason })],
-    ['payout', `withdrawals/${id}/confirm`, { player }],
+    ['payout', `withdrawals/${hold.id}/confirm`, { player, gateway: 'bank' }],
   ]) {
     const times = { unjudged: [], judged: [] };
     let notices;

@@ -251,7 +251,7 @@ test('a queue takes its view with the dialog, and due diligence with its page', 
   const confirm = await boss.prepare('Cancel', { Reason }, boss.main.getByRole('row', { name: id }));
   await confirm.waitFor();
   await ben.post('corrections', correction('ida', '2'));
-  await expectNews(confirm, /Nothing was booked.*correction of 2\.00 EUR/);
+  await expectNews(confirm, /correction of 2\.00 EUR.*Nothing was booked/);
 
   await update('ida', { withdrawals_locked: true, reason: 'Identity' });
   await boss.open('due-diligence', { amount: '5000', currency: 'EUR' });

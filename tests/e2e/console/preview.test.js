@@ -39,7 +39,7 @@ test('a withdrawal outruns a void that waits for approval', async () => {
   assert.deepEqual(await tab.funds(), ['Available 500.00 −500.00 0.00']);
   await send('gateway', 'withdrawals', payment('ann', '500', 'ann-out'));
   await early.click();
-  await tab.see(/Nothing was booked.*a withdrawal of 500\.00 EUR/, tab.dialog);
+  await tab.see(/takes 0\.00 EUR from the player.*a withdrawal of 500\.00 EUR.*Nothing was booked/, tab.dialog);
   tab.assertNoErrors(/status of 409/);
 
   await tab.open('approval', { id });

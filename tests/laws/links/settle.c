@@ -21,6 +21,7 @@ struct casino {
     struct table_round rounds[ROUNDS];
     struct {
         unsigned id, round, amount, settle; /* amount: 0 once it is rolled back */
+        unsigned named_bet, named_round;    /* 0 and ROUNDS if it names none that exists */
     } wins[STEPS];
     unsigned n_wins;
     int64_t paid; /* what the provider should have paid, less stakes */
@@ -55,6 +56,34 @@ static void place_bet(struct trial *t, struct casino *c, unsigned round)
     }
 }
 
+/* What a settle's total_win must include. */
+static unsigned paid_for(const struct casino *c, unsigned round, unsigned bet)
+{
+    unsigned paid = 0;
+
+    for (unsigned i = 0; i < c->n_wins; i++) {
+        const unsigned named_bet = c->wins[i].named_bet;
+        const bool is_in_round = c->wins[i].named_round == round;
+        const bool counts = named_bet == 0 ? is_in_round
+                            : bet != 0     ? named_bet == bet
+                                           : is_in_round || c->wins[i].round == round;
+
+        paid += counts ? c->wins[i].amount : 0;
+    }
+    return paid;
+}
+
+static unsigned round_of_outcome(struct trial *t)
+{
+    unsigned round = 0;
+
+    while (round < ROUNDS &&
+           !slice_is(t->run.memory.outcome.record.round, expand(t, "r%u", round).chars)) {
+        round++;
+    }
+    return round;
+}
+
 static void settle(struct trial *t, struct casino *c, unsigned round)
 {
     struct table_round *r = &c->rounds[round];
@@ -68,9 +97,12 @@ static void settle(struct trial *t, struct casino *c, unsigned round)
     expect(t,
            submit(t,
                   "do office settle id=m& provider=game player=ann currency=@ amount=%u round=r%u "
-                  "reason=x if_seq=%llu %s",
+                  "reason=x if_seq=%llu %s %s",
                   amount, round, (unsigned long long)machine_sequence(t->run.memory.machine),
-                  named != 0 ? expand(t, "bet=b%u", named).chars : ""),
+                  named != 0 ? expand(t, "bet=b%u", named).chars : "",
+                  t->run.level >= FEATURE_LEVEL_10
+                      ? expand(t, "total_win=%u", amount + paid_for(c, round, named)).chars
+                      : ""),
            "a round without a settle can be settled");
     expect(t, t->run.level < FEATURE_LEVEL_4 || was_held(t) == (amount > MAX_WIN),
            "only max_win holds a settle");
@@ -124,6 +156,8 @@ static void send_win(struct trial *t, struct casino *c, unsigned round)
     sometimes(t, !is_settled && is_open(r), "a win is for another bet than its round's settle");
     c->wins[c->n_wins].id = t->n_events;
     c->wins[c->n_wins].round = round;
+    c->wins[c->n_wins].named_bet = is_unclear ? 0 : stake;
+    c->wins[c->n_wins].named_round = round_of_outcome(t);
     c->wins[c->n_wins].amount = amount;
     c->wins[c->n_wins++].settle = replaces ? r->settle : 0;
     r->replacing += replaces ? amount : 0;
