@@ -15,7 +15,7 @@ import { openDesk, Reason } from './desk.js';
 import { openTab } from './support.js';
 
 const { cluster, anna, boss } = await openDesk();
-const { send, read, update, money, play, settle, release, terms, hold } = moneyOf(cluster);
+const { send, read, update, money, play, settle, release, terms } = moneyOf(cluster);
 const studio = await new ROUNDS_STAND_INS.beexar(new Beexar(cluster, 'acme')).start();
 after(() => studio.stop());
 const cards = await new Stripe(cluster, 'cards').create();
@@ -155,7 +155,7 @@ test('the result of its round stops the void of a bet, and other play does not',
   await boss.open('transaction', { id: 'cy', provider: 'demo' });
   await play('wins', 'cy', '80');
   await boss.prepare('Void bet', { Reason });
-  await boss.see('void its win first', boss.dialog);
+  await boss.see('void that win first', boss.dialog);
   await boss.page.keyboard.press('Escape');
   boss.assertNoErrors(FAILED);
 });
@@ -245,7 +245,7 @@ test('a view that cannot be read stops no protection', async () => {
 
 test('a queue takes its view with the dialog, and due diligence with its page', async () => {
   await cluster.addPlayer('ida', '5000');
-  const id = await hold('ida', '10');
+  const { id } = await send('platform', 'withdrawals', payment('ida', '10'));
   await boss.open('attention', { queue: 'withdrawals' });
   await ben.post('corrections', correction('ida', '1'));
   const confirm = await boss.prepare('Cancel', { Reason }, boss.main.getByRole('row', { name: id }));

@@ -95,7 +95,7 @@ test('a win that names nothing may be the result of a bet without a round', asyn
   await boss.see('cannot be applied as it stands');
   await boss.open('transaction', { id: 'di', provider: 'demo' });
   await boss.prepare('Void bet', { Reason });
-  await boss.see('The bet already has a result', boss.dialog);
+  await boss.see('The provider has already paid a win for this', boss.dialog);
   boss.assertNoErrors(FAILED);
 });
 
@@ -178,7 +178,7 @@ test('the refund of an unallocated payment is not sent for another amount, nor i
   boss.assertNoErrors(FAILED);
 });
 
-test('the reversal of a chargeback states what is left of it', async () => {
+test('the reversal of a dispute that the gateway has decided is refused at Review', async () => {
   await cluster.addPlayer('hal');
   await cards.deliver(cardPayment('pi_hal', 'hal', 100_00));
   await cards.deliver(dispute('dp_hal', 'pi_hal', 100_00));
@@ -186,5 +186,6 @@ test('the reversal of a chargeback states what is left of it', async () => {
   assert.equal(await balance(cluster, 'hal'), 30);
   await boss.open('transaction', { id: 'dp_hal', gateway: 'cards' });
   await boss.prepare('Reverse chargeback', { Reason });
-  await boss.see('This gives 70.00 EUR back', boss.dialog);
+  await boss.see('The transaction cannot be reversed', boss.dialog);
+  boss.assertNoErrors(FAILED);
 });
