@@ -94,6 +94,11 @@ field_set command_spec_fields(const struct command_spec *spec);
 /* Whether a dry run of the command is a preview (statemachine/preview.h) at this level. That of a
  * deposit is one only if it is a person's, and so has `fenced`. A cashier's dry run asks whether a
  * new deposit may be taken, which a preview would not tell after a restore. */
-bool command_has_preview(const struct command *c, unsigned level);
+static inline bool command_has_preview(const struct command *c, unsigned level)
+{
+    const unsigned from = command_spec(c->type)->preview_level;
+
+    return from != 0 && level >= from && (c->type != COMMAND_DEPOSIT || c->fenced.len > 0);
+}
 
 #endif

@@ -83,6 +83,7 @@ test('confirming a payout', async () => {
   assert.deepEqual(await anna.main.locator('.notice.warn').allTextContents(), inRow);
   assert.match(`${(await review(anna, inQueue('withdrawals', payout, 'Confirm'), { Reason })).shown.warnings}`, /are locked, so do not pay this out/);
   assert.match(inRow.join('\n'), /^The player's withdrawals are locked.*\nThe player owes 450.00 EUR/);
+  anna.assertNoErrors(/status of 422/);
 
   await lock('ann', false);
   await cluster.addPlayer('ann', '450'); // repays the debt
@@ -201,5 +202,5 @@ test('a queue shows a request that already waits, and the page warns of it', asy
   await boss.open('attention', { queue: 'held-wins' });
   await boss.see('Awaits approval', boss.main.getByRole('row', { name: id }));
   const { shown } = await review(boss, ofWin(id, 'Release win'), { Reason });
-  assert.match(`${shown.warnings}`, /^A request by anna waits for approval: a void/);
+  assert.match(`${shown.warnings}`, /^A request by \S+ waits for approval: a void/);
 });

@@ -11,7 +11,7 @@ import { openDesk, Reason } from './desk.js';
 import { openTab } from './support.js';
 
 const { cluster, boss } = await openDesk();
-const { send, read, money, play, terms } = moneyOf(cluster);
+const { send, read, play, terms } = moneyOf(cluster);
 const [junior, ben] = [await hire(cluster, '0', { principal: 'junior' }), await hire(cluster, '10000', { principal: 'ben' })];
 const cards = await new Stripe(cluster, 'cards').create();
 await boss.page.setViewportSize({ width: 1366, height: 768 });

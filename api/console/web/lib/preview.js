@@ -53,7 +53,7 @@ async function holdWarnings(player, losses) {
  * @param {Change['call']} call
  * @returns {Promise<Forecast | undefined>} Nothing if the feature level has no such preview.
  */
-const dryRun = (call) => request({ ...call, body: { ...Object(call.body), dry_run: true } }).catch((error) => {
+const dryRun = (call) => request({ ...call, body: { ...Object(call.body), max_write_off: undefined, dry_run: true } }).catch((error) => {
   if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
 });
 

@@ -1,5 +1,6 @@
-/* The options and the output of a preview. */
-#include "cluster-config/ctl/commands/money.h"
+/* The options and the output of a preview; preview.h has the contract. */
+#include "cluster-config/ctl/cli/preview.h"
+
 #include "statemachine/types/money.h"
 
 void ctl_put_preview(const struct ctl *ctl, json_t *body)
