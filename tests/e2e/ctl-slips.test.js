@@ -41,7 +41,8 @@ test('an option is never the value of the option before it', async () => {
 });
 
 test('a write whose output is lost exits with 4, and a read or a dry run with 3', async () => {
-  for (const write of ['correction add c3 ann EUR 5 --reason r', 'bet b1 ann EUR 1', 'win w1 ann EUR 2']) {
+  await cluster.addPlayer('bo'); // a notice would stop another correction for ann
+  for (const write of ['correction add c3 bo EUR 5 --reason r', 'bet b1 ann EUR 1', 'win w1 ann EUR 2']) {
     const before = await entries();
     const { code, stderr } = await intoFullDisk(cluster, ...write.split(' '));
     assert.equal(code, 4, `${write}: ${stderr}`);
@@ -88,8 +89,9 @@ test("a server's or a proxy's error after a write leaves the outcome unknown", a
   const errors = [[500, '{"code":"internal"}'], [502, '<h1>Bad Gateway</h1>'], [502, '{"code":"provider_error"}']];
   for (const [i, error] of errors.entries()) {
     const failing = await failingAfterWrite(t, ...error);
+    await cluster.addPlayer(`lost-${i}`);
     const before = await entries();
-    const { code, stderr } = await cluster.ctl('correction', 'add', `lost-${i}`, 'ann', 'EUR', 5, '--reason', 'r', ...failing);
+    const { code, stderr } = await cluster.ctl('correction', 'add', `lost-${i}`, `lost-${i}`, 'EUR', 5, '--reason', 'r', ...failing);
     assert.deepEqual([code, await entries()], [4, before + 1], stderr);
     assert.match(stderr, /same id/);
     assert.equal((await cluster.ctl('game', 'launch', 'demo', 'slots', 'ann', 'EUR', ...failing)).code, 3);

@@ -70,7 +70,7 @@ test('a preview needs the scope, and uses no allowance', async () => {
   for (const dry_run of [true, true, false]) assert.equal(outcome(await clerk.post(path, { ...why, dry_run })), 200);
 });
 
-test('other approvals refuse a preview before they claim an id or move a payment', async () => {
+test('the preview of an approval claims no id and moves no payment', async () => {
   const { player } = await winner();
   const { gateway, deliver } = await openAdyen(home);
   await deliver(adyen.payment('stray', 'nobody', 100_00));
@@ -80,7 +80,7 @@ test('other approvals refuse a preview before they claim an id or move a payment
   await boss.ask('unallocated/stray/assign', { gateway, player: 'near' }); // hands the payment back
   const before = await traces();
   for (const id of ids) {
-    assert.match((await boss.post(`approvals/${id}/approve`, { reason: 'x', dry_run: true })).body.detail, /has no preview/);
+    assert.equal((await boss.post(`approvals/${id}/approve`, { reason: 'x', dry_run: true })).body.dry_run, true);
   }
   assert.deepEqual(await traces(), before);
   await send('platform', 'deposits', money('near', '5', { id: 'free', gateway }));

@@ -83,7 +83,7 @@ test('the round and the approval of its settle show a voided win, but not to the
   for (const path of [`rounds/fraud?player=${player}`, `approvals/${approval}`]) {
     assert.deepEqual((await read(path)).voids.map((each) => [each.original, Number(each.amount), each.reason]), [[win.id, 80, 'Collusion']]);
   }
-  assert.match((await home.ctl('approval', 'show', approval)).stderr, /voided .* in this round: Collusion/);
+  assert.match((await home.ctl('approval', 'show', approval)).stderr, /a void of 80.00 EUR.*Collusion/);
   assert.match(await home.ctlOk('round', 'show', 'fraud', '--player', player), /Collusion/);
   assert.equal((await home.ok('provider', 'GET', `/v1/rounds/fraud?player=${player}`)).voids, undefined);
 });
@@ -108,7 +108,10 @@ test('each follow-up of the manual leaves the player what is owed, and clears th
     const about = { provider: 'demo', player, reason: 'log' };
     let paid;
     const actions = {
-      settle: async (amount) => (paid = await settle(player, 'r', amount, { if_seq: (await read(`rounds/r?player=${player}`)).last_seq })),
+      async settle(amount) {
+        const { last_seq, won } = await read(`rounds/r?player=${player}`);
+        paid = await settle(player, 'r', amount, { if_seq: last_seq, total_win: `${Number(won) + Number(amount)}` });
+      },
       win: (amount) => send('provider', 'wins', money(player, amount, { round: 'r' })),
       promo: (amount) => send('provider', 'wins', money(player, amount, { kind: 'promo' })),
       void: () => send('platform', `transactions/${paid.id}/void`, about),
