@@ -304,7 +304,7 @@ static int link_by_operator(struct exchange *x, const struct sso_settings *setti
 
     make_key_id(settings->issuer, c.id, id);
     c.name = slice_of(id);
-    if (key_owner_check(x, &c, NULL, &(uint64_t){0}) != 0 || commands_apply(x, &c) != 0) {
+    if (key_owner_check(x, &c, NULL, &(struct key_owner){0}) != 0 || commands_apply(x, &c) != 0) {
         if (x->problem.verdict == VERDICT_ALREADY_EXISTS) {
             snprintf(x->problem.detail, sizeof x->problem.detail,
                      "The principal has another role, or the subject is already linked. To link "

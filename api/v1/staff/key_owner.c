@@ -10,7 +10,7 @@ enum { PAGE = 1000 };
 struct owner {
     bool has_keys, is_person, has_access;
     bool has_this_key; /* the request is a repeat, or links the same subject again */
-    uint64_t newest_at_ms, expires_at_ms; /* of the newest API key */
+    uint64_t newest_at_ms, expires_at_ms; /* of the newest API key that has not expired */
 };
 
 static void note_key(struct owner *o, const struct command *c, const struct key_info *k)
@@ -18,11 +18,13 @@ static void note_key(struct owner *o, const struct command *c, const struct key_
     if (k->role != c->role || !slice_equal(k->principal, c->principal)) {
         return;
     }
+    const bool has_expired = rights_expired(&k->rights, time_now_ms());
+
     o->has_keys = true;
     o->has_this_key |= slice_equal(k->id, c->name);
     o->is_person |= k->kind == KEY_SSO || rights_are_staff(&k->rights);
-    o->has_access |= !k->disabled && !rights_expired(&k->rights, time_now_ms());
-    if (k->kind != KEY_SSO && k->created_at_ms >= o->newest_at_ms) {
+    o->has_access |= !k->disabled && !has_expired;
+    if (k->kind != KEY_SSO && !has_expired && k->created_at_ms >= o->newest_at_ms) {
         o->newest_at_ms = k->created_at_ms;
         o->expires_at_ms = k->rights.expires_at_ms;
     }
@@ -62,12 +64,12 @@ static bool needs_choice(const struct owner *o, const struct rights *rights)
 }
 
 int key_owner_check(struct exchange *x, const struct command *c, const struct rights *rights,
-                    uint64_t *expires_at_ms)
+                    struct key_owner *owner)
 {
     const struct value *same = value_get(x->tree.root, "same_owner");
     struct owner o = {0};
 
-    *expires_at_ms = 0;
+    *owner = (struct key_owner){0};
     if (c->role == ROLE_PROVIDER || c->role == ROLE_GATEWAY) {
         return 0;
     }
@@ -75,7 +77,7 @@ int key_owner_check(struct exchange *x, const struct command *c, const struct ri
         return -1;
     }
     if (same != NULL && same->boolean) {
-        *expires_at_ms = o.expires_at_ms > time_now_ms() ? o.expires_at_ms : 0;
+        *owner = (struct key_owner){o.is_person, o.expires_at_ms};
         return 0;
     }
     if (!o.has_keys || o.has_this_key || (same == NULL && !needs_choice(&o, rights))) {

@@ -15,11 +15,16 @@
 #include "api/request/exchange.h"
 #include "statemachine/types/staff/rights.h"
 
+/* What a further key takes from its owner. Zero without `same_owner: true`. */
+struct key_owner {
+    bool is_person;
+    uint64_t expires_at_ms; /* of the newest API key that has not expired; 0: never, or none */
+};
+
 /* Checks a COMMAND_KEY_CREATE or COMMAND_SSO_LINK against the body's `same_owner`, whose type the
- * caller has checked. `rights` are the new key's, or NULL for a sign-on. With `same_owner: true`,
- * *expires_at_ms gets the expiry of the principal's newest API key, if that is still to come, and
- * otherwise 0. Returns 0, or -1 with the problem. */
+ * caller has checked. `rights` are the new key's, or NULL for a sign-on. Returns 0 and fills
+ * in `owner`, or -1 with the problem. */
 int key_owner_check(struct exchange *x, const struct command *c, const struct rights *rights,
-                    uint64_t *expires_at_ms);
+                    struct key_owner *owner);
 
 #endif

@@ -131,7 +131,8 @@ static void put_choices(const struct ctl *ctl, json_t *body)
         json_object_set_new(body, "service", json_true());
     } else if (has_scopes && !ctl_flag(ctl, "allowance")) {
         json_object_set_new(body, "allowance", json_array());
-    } else if (has_scopes && json_is_null(json_object_get(body, "allowance"))) {
+    } else if ((has_scopes || ctl_flag(ctl, "same-owner")) &&
+               json_is_null(json_object_get(body, "allowance"))) {
         json_array_append_new(clear, json_string("allowance"));
     }
     if (ctl_flag(ctl, "same-owner")) {

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
+import { waitFor } from '../support/util.js';
 import { correction, euros, outcome } from './desk.js';
 
 const cluster = await startCluster({ nodes: 1, config: { http_threads: 16 } });
@@ -67,6 +68,27 @@ test("a further key keeps the person's last day, and a script can repeat its cre
   for (let i = 0; i < 2; i++) await cluster.ctlOk(...add, '--credential-file', file, '--if-missing');
   assert.equal((await cluster.ok('operator', 'GET', '/v1/keys/ida-2')).expires_at, lastDay);
   assert.equal(JSON.parse(await cluster.ctlOk('--json', ...add, '--expires', 'never')).expires_at, undefined);
+});
+
+test("a further key keeps the person's last day although a newer key has expired", async () => {
+  const { expires_at: lastDay } = await created('ike', { scopes, expires_at: '2099-01-01T00:00:00Z' });
+  const brief = await created('ike', { scopes, same_owner: true });
+  await waitFor('a change of the expiry', async () => (await cluster.request('operator', 'PATCH', `/v1/keys/${brief.key}`,
+    { expires_at: new Date(Date.now() + 200).toISOString() })).status === 200);
+  await waitFor('the expiry', async () => (await cluster.request(brief.credential, 'GET', '/v1/players/alice')).status === 401);
+  assert.equal((await created('ike', { scopes, same_owner: true })).expires_at, lastDay);
+});
+
+test("a person's further key moves nothing alone, even without scopes", async () => {
+  await created('ivy', { scopes });
+  assert.equal(await credits(await created('ivy', { same_owner: true })), 202);
+  const add = ['key', 'add', 'ivy', 'platform', '--same-owner'];
+  const credential = `ivy-2.${'s'.repeat(32)}`;
+  for (let i = 0; i < 2; i++) await cluster.ctlOk(...add, '--credential-file', cluster.write('ivy.key', credential), '--if-missing');
+  assert.equal(await credits({ credential }), 202);
+  assert.equal(await credits(JSON.parse(await cluster.ctlOk('--json', ...add, '--allowance', 'any'))), 200);
+  await created('nightly');
+  assert.equal(await credits(await created('nightly', { same_owner: true })), 200, 'a program stays unrestricted');
 });
 
 test("a key's events are found under its owner's name", async () => {
