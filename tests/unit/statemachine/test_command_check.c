@@ -112,8 +112,8 @@ static void test_check_items(void **state)
     c.type = COMMAND_ADJUST;
     refused(c, "transaction only");
     c = withdraw();
-    c.dry_run = true;
-    refused(c, "dry_run");
+    c.dry_run = true; /* a preview, from level 10 */
+    assert_int_equal(command_check(&c, &(struct fault){""}), 0);
     c = bet();
     c.negative = true;
     refused(c, "negative");
