@@ -30,9 +30,9 @@ test('an ordinary player’s first screen has the name, the funds and five trans
   await addRegular('p-1001', { first_name: 'Maren', last_name: 'Holt', email: 'maren@example.com' });
   boss.requests.length = 0;
   await boss.open('player', { id: 'p-1001' });
-  // The player twice, with the five reads of the mark between them. Then
+  // The player twice, with the reads of the view between them. Then
   // balances, providers, approvals, three reports, the history and its four wins, and five lists.
-  assert.equal(callsOf(boss).filter((url) => !isOfFrame(url)).length, 23);
+  assert.equal(callsOf(boss).filter((url) => !isOfFrame(url)).length, 21);
   assert.equal(await boss.main.locator('h1').innerText(), 'Maren Holt');
   await boss.onBothScreens(async (width) => {
     assert.deepEqual(await boss.outOfView(essentials(boss).or(latest(boss, 5))), [], `${width} px`);

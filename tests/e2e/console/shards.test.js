@@ -71,6 +71,7 @@ test('a repeated withdrawal, and a repeated chargeback that left a debt, are poi
     await tab.follow('Open', tab.main.locator('.notice', { hasText: 'has already booked' }));
     await tab.see(earlier, tab.card('Details'));
   }
+  tab.assertNoErrors(/status of 422/); // the preview of the withdrawal, whose money has been bet
 });
 
 test('the cluster page and verification follow the selector', async (t) => {
