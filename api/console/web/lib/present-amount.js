@@ -120,6 +120,7 @@ export async function checkAmount(change) {
  * @returns {Promise<string | undefined>}
  */
 async function bookedAmount({ type, id, gateway }, result) {
+  if (type === 'bonus_end') return undefined; // the response's amount is not the funds that were taken
   if (!type.startsWith('unallocated')) return result.requested ?? result.amount;
   const { entries = [] } = await readPayment(id, gateway);
   return entries.findLast(({ debit, id: own, seq }) => debit === 'house:unallocated' &&
