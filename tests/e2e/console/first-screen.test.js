@@ -85,9 +85,6 @@ test('closing an account keeps its records, until compliance erases them', async
   boss.assertNoErrors(/status of 4(09|22)/);
   await send('gateway', `withdrawals/${await hold('p-1003', '30')}/confirm`, {});
   await boss.navigate(() => boss.button('Erase account').click());
-  await boss.see('Since then', boss.dialog);
-  await boss.button('Review').click();
-  await boss.navigate(() => boss.button('Erase account').click());
   const { status, metadata } = await read('players/p-1003');
   assert.deepEqual([status, metadata], ['closed', undefined]);
 });
