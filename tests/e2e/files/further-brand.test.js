@@ -1,5 +1,8 @@
 // What an import says of players who exist, and how imported players get prizes from before the move.
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { buffer } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 
 import { startShards } from '../support/shards.js';
@@ -80,4 +83,46 @@ test("an imported player's prize needs no session, even under the strict profile
     await home.ok(key, 'POST', '/v1/wins', { id: `cup-${player}`, player, currency: 'EUR', amount: '500', kind: 'promo' });
     assert.equal(await balanceOf(player), '500.00000');
   }
+});
+
+// Passes florinctl's requests on, and calls `before` ahead of the first batch.
+async function importThrough(t, before, rows) {
+  let first = true;
+  const proxy = createServer(async (request, response) => {
+    const { method, url, headers: { authorization } } = request;
+    const body = method === 'POST' ? await buffer(request) : undefined;
+    const send = () => fetch(home.nodes[0].url + url, { method, headers: { authorization, 'content-type': 'application/json' }, body });
+    if (body && first) {
+      first = false;
+      await before(send);
+    }
+    const answer = await send();
+    response.writeHead(answer.status).end(await answer.text());
+  }).listen(0, '127.0.0.1');
+  await once(proxy, 'listening');
+  t.after(() => proxy.close().closeAllConnections());
+  return importPlayers(rows, '--endpoints', `http://127.0.0.1:${proxy.address().port}`);
+}
+
+test('a player whom the platform creates during the import gets nothing of the row', async (t) => {
+  const rows = ['player,currency,balance', 'early,EUR,7', 'late,EUR,5000'];
+  const { code, stderr } = await importThrough(t, () => site.addPlayer('late', 'home', '20'), rows);
+  assert.deepEqual([code, await balanceOf('early'), await balanceOf('late')], [1, '7.00000', '20.00000']);
+  assert.match(stderr, /line 3: already_exists/);
+  assert.match(stderr, /did not create 1 of the file's new players/);
+});
+
+test('an import that lost a response asks to be repeated, and then books each balance once', async (t) => {
+  const rows = ['player,currency,balance', 'twice,EUR,7'];
+  assert.equal((await importThrough(t, (send) => send(), rows)).code, 1);
+  assert.deepEqual([(await importPlayers(rows, '--existing', 1)).code, await balanceOf('twice')], [0, '7.00000']);
+});
+
+test("a new player's rows may lie in different batches, beside a confirmed player", async () => {
+  await home.ctlOk('player', 'add', 'known');
+  const between = Array.from({ length: 2100 }, (_, i) => `between${i},EUR,0`);
+  const { code, stderr } = await importPlayers(['player,currency,balance', 'far,EUR,1', 'known,EUR,3', ...between, 'far,USD,2'], '--existing', 1);
+  assert.equal(code, 0, stderr);
+  const { balances } = await home.ok('platform', 'GET', '/v1/players/far/balances');
+  assert.deepEqual([balances.map(({ balance }) => Number(balance)), await balanceOf('known')], [[1, 2], '3.00000']);
 });
