@@ -91,8 +91,8 @@ bool model_has_voided_stake(struct model *m, const struct command *win)
 {
     const uint64_t since = model_round(m, win->principal, win->player, win->round)->leg_since;
 
-    for (const struct record *r = newest_of(m, win->player);
-         since != 0 && r != NULL && r->seq > m->level_9_seq; r = older_than(m, r)) {
+    for (const struct record *r = newest_of(m, win->player); since != 0 && r != NULL;
+         r = older_than(m, r)) {
         const struct record *bet = stake_lost_by(m, r);
 
         if (bet != NULL && bet != r && r->actor.len > 0 && !r->imported && bet->seq >= since &&
