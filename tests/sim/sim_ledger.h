@@ -30,6 +30,12 @@ struct position {
     bool migrated;             /* the player has an opening balance */
 };
 
+/* Held money does not repay debt. */
+static inline bool position_has_debt(const struct position *p)
+{
+    return p->net_minor - p->withdrawing_minor - p->review_minor < 0;
+}
+
 static inline int64_t position_available(const struct position *p)
 {
     int64_t minor = p->net_minor - p->withdrawing_minor - p->review_minor;

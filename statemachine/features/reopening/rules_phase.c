@@ -96,8 +96,10 @@ static bool must_wait(const struct state *s, const struct command *c)
     enum traffic traffic = command_traffic(c);
     struct principal caller;
 
-    if (state_is_resending(s)) { /* a dry run is about a new transaction, not a lost one */
-        return traffic == TRAFFIC_SESSION || (traffic == TRAFFIC_EXTERNAL && c->dry_run);
+    /* A dry run is about a new transaction, not a lost one, unless it is a preview for staff. */
+    if (state_is_resending(s)) {
+        return traffic == TRAFFIC_SESSION ||
+               (traffic == TRAFFIC_EXTERNAL && c->dry_run && !command_has_preview(c, s->level));
     }
     if (traffic != TRAFFIC_STAFF || c->type == COMMAND_PAYMENT || c->type == COMMAND_IMPORT) {
         /* The principal of a payment or import is its counterparty, and not its caller. */

@@ -67,6 +67,7 @@ static enum verdict book_house(struct m_event *e, struct unallocated next, struc
     c.metadata = metadata;
     model_move(e->m, &d, d.debit, d.credit, minor);
     model_write_down(e->m, &d, VERDICT_APPLIED, &(struct outcome){0});
+    model_touch(e->m, e->payment, sizeof *e->payment);
     *e->payment = next;
     return VERDICT_APPLIED;
 }

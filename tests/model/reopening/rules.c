@@ -75,7 +75,7 @@ bool model_must_wait(struct model *m, const struct command *c)
                c->type == COMMAND_SESSION_AUTHENTICATE;
     }
     if (!is_staff_work(c)) {
-        return !is_resending(m) || c->dry_run;
+        return !is_resending(m) || (c->dry_run && !command_has_preview(c, m->level));
     }
     enum role role = model_principal(m, c->principal)->role;
 

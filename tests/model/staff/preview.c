@@ -35,6 +35,9 @@ static void add_record(struct m_preview *p, const struct record *r)
 {
     struct effect_on_funds *e = p->of;
 
+    if (r->player.len == 0) {
+        return;
+    }
     while (e < p->of + p->n && !slice_is(r->currency, e->currency)) {
         e++;
     }

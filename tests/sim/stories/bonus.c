@@ -180,7 +180,7 @@ static enum verdict bet(struct turn *t, unsigned slot)
     const struct bonus_terms terms = terms_of(s);
     int64_t amount = amount_of(s, slot), lacking = MAX(amount - position_available(p), 0);
     int64_t funds = t->bonus_is_due ? 0 : p->bonus_minor;
-    bool qualifies = s->bonus == BONUS_ACTIVE && !t->bonus_is_due && p->net_minor >= 0;
+    bool qualifies = s->bonus == BONUS_ACTIVE && !t->bonus_is_due && !position_has_debt(p);
 
     if (lacking > (qualifies ? funds : 0) && !t->has_waiver) {
         return lacking > funds ? VERDICT_INSUFFICIENT_FUNDS : VERDICT_BONUS_RESTRICTED;

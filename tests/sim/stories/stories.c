@@ -427,7 +427,7 @@ static void check_play(struct world *w, const struct request *r, const struct tu
     struct wallet wallet = wallet_take(&results);
 
     if (wallet.available_minor != position_available(p) || results.failed ||
-        wallet.bonus_minor != (p->net_minor < 0 ? 0 : shown_bonus(t))) {
+        wallet.bonus_minor != (position_has_debt(p) ? 0 : shown_bonus(t))) {
         fail(w, r, "the play reports a wrong balance");
     }
     while (o->verdict == VERDICT_APPLIED && steps.left > 0) {
