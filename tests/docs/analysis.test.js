@@ -37,6 +37,7 @@ await cluster.start();
 await cluster.seed();
 await cluster.ok('platform', 'POST', '/v1/imports/players', { players: [{ id: 'tester', segment: 'test', currency: 'EUR', balance: '9000' }] });
 await send(1, 'bet', 'tester', 9000, { id: 'of-tester', game: 'slots' });
+await send(1, 'win', 'tester', 2000, { id: 'won-by-tester', game: 'slots' });
 for (let day = 1; day <= 31; day++) {
   const isNew = day % 3 === 1;
   if (isNew) await join(day, `p${players.length + 1}`, 900);
@@ -48,10 +49,13 @@ for (let day = 1; day <= 31; day++) {
   if (day < 31) await clock.advance(DAY_S);
 }
 await join(31, 'mule', 5000);
-await send(31, 'bet', 'mule', 10, { game: 'dice' });
+await send(31, 'bet', 'mule', 10, { game: 'uncatalogued' });
 await cluster.ok('platform', 'POST', `/v1/withdrawals/${await send(31, 'withdrawal', 'mule', 4990, { gateway: 'bank' })}/confirm`);
+await clock.advance(DAY_S); // the last week of March goes on in April
+await join(32, 'late', 20);
+await send(32, 'bet', 'late', 5, { game: 'dice' });
 
-const plays = sent.filter(({ game }) => game);
+const plays = sent.filter(({ game, day }) => game && day <= 31);
 const revenue = (list) => list.reduce((sum, { type, amount }) => sum + (type === 'bet' ? amount : -amount), 0);
 const ofType = (type, list = sent) => list.filter((each) => each.type === type);
 const total = (list) => list.reduce((sum, { amount }) => sum + amount, 0);
@@ -74,7 +78,7 @@ test('the top winners, losers and games', async () => {
   const top = (key, sign) => grouped(plays, (each) => each[key], revenue)
     .sort((a, b) => sign * (a[1] - b[1])).slice(0, 3).map(([name]) => name);
   const commands = rankings.split('\n').filter((line) => line.startsWith('florinctl'));
-  const answers = await Promise.all(commands.map(async (command) => (await shell(command)).match(/\b(p\d+|mule|tester|slots|dice|cards|wheel)\b/g)));
+  const answers = await Promise.all(commands.map(async (command) => (await shell(command)).match(/\b(p\d+|mule|tester|slots|dice|cards|wheel|uncatalogued)\b/g)));
   assert.deepEqual(answers, [top('player', 1), top('player', -1), top('game', -1)]);
 });
 
@@ -87,7 +91,7 @@ test('labels and the export', async () => {
 const weeks = [...new Set(sent.map(weekOf))];
 const own = plays.filter(({ player }) => player === 'p1');
 const ANSWERS = {
-  'Revenue by studio': grouped(plays, ({ game }) => STUDIOS[game], revenue),
+  'Revenue by studio': grouped(plays, ({ game }) => STUDIOS[game] ?? '', revenue),
   'Revenue by affiliate': grouped(plays, ({ player }) => `a${players.indexOf(player) % 2}`, revenue),
   'GGR by country': grouped(plays, ({ player, day }) => (player === 'p1' ? ['de', 'gb'][+(day >= 16)] : ''), revenue),
   'Active players by week': grouped(ofType('bet'), weekOf, countPlayers),
@@ -95,9 +99,9 @@ const ANSWERS = {
   Retention: grouped(ofType('deposit'), weekOf, (list) => list.map(({ player }) => player)).flatMap(([cohort, members]) =>
     weeks.filter((week) => week >= cohort).map((week) =>
       [cohort, week, members.length, countPlayers(ofType('bet').filter((bet) => weekOf(bet) === week && members.includes(bet.player)))])),
-  "One player's results by provider": [['demo', 'EUR', total(ofType('bet', own)), total(ofType('win', own))]],
+  "One player's results by provider": [['demo', 'EUR', total(ofType('bet', own)), total(ofType('win', own)), 0]],
   'Wins above an amount': ofType('win').filter(({ amount }) => amount > 1000).map(({ game }) => ['2026-03-20', 'p1', 'demo', game, 1500]),
-  'Deposits withdrawn with little play': [['2026-03-31', 'mule', 5000, 10, 4990]],
+  'Deposits withdrawn with little play': [['2026-03-31', 'mule', 'EUR', 5000, 10, 4990]],
 };
 
 const [settings] = blocks(PAGE).filter(({ info }) => info === 'sql');
@@ -112,3 +116,16 @@ for (const [, title, sql] of questions) {
     assert.deepEqual(lines.map((line) => line.split('|').map(cellOf)), ANSWERS[title]);
   });
 }
+
+test('daily retention goes on after a day without a midnight', async () => {
+  const inZone = (zone) => postgres.query(`SET timezone = '${zone}'; SELECT * FROM florin.retention('day', '2026-03-01') ORDER BY 1, 2, 3`);
+  assert.equal(await inZone('America/Havana'), await inZone('UTC')); // all play is at noon UTC, and 8 March begins at 01:00
+});
+
+test('the label `migrated` can be taken back', async () => {
+  for (const [value, expected] of [['yes', 't|f'], ['no', 'f|t']]) {
+    await cluster.ctlOk('player', 'label', 'p2', 'migrated', value, '--since', '2026-01-01T00:00:00Z');
+    await cluster.ctlOk('export', '--totals', '--postgres', postgres.url);
+    assert.equal(await postgres.query("SELECT migrated, first_deposit_at IS NOT NULL FROM florin.players WHERE player = 'p2'"), expected);
+  }
+});
