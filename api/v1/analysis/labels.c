@@ -24,10 +24,14 @@ static void put_label(struct writer *w, struct slice name, struct slice value, u
 
 int handle_label_set(struct exchange *x)
 {
-    static const struct field fields[] = {
+    /* FIELD_TIME refuses the start of time, which is the `since` of an imported label. */
+    uint64_t since_ms;
+    const bool is_from_start =
+        time_parse(value_text(value_get(x->tree.root, "since")), &since_ms) == 0 && since_ms == 0;
+    const struct field fields[] = {
         {"name", FIELD_ID, offsetof(struct label, name), true},
         {"value", FIELD_ID, offsetof(struct label, value), true},
-        {"since", FIELD_TIME, offsetof(struct label, since_ms), true},
+        {"since", is_from_start ? FIELD_SKIP : FIELD_TIME, offsetof(struct label, since_ms), true},
     };
     struct label label = {0};
     struct outcome outcome;

@@ -47,6 +47,12 @@ test('an import sets labels, and marks a zero balance as migrated', async () => 
   assert.deepEqual([await periods('rich'), await periods('poor')], [['affiliate a1 1970-01-01T00:00'], ['migrated yes 1970-01-01T00:00']]);
 });
 
+test('an imported label is replaced by the `since` that it is listed with', async () => {
+  const [{ since }] = (await home.ok('auditor', 'GET', '/v1/players/rich/labels')).labels;
+  await home.ctlOk('player', 'label', 'rich', 'affiliate', 'a9', '--since', since);
+  assert.deepEqual(await periods('rich'), ['affiliate a9 1970-01-01T00:00']);
+});
+
 test('a file of only labels does not call a player migrated, and a bad cell is named', async () => {
   const run = (value) => home.ctl('import', 'players', home.write('labels.csv', `player,Partner\nann,${value}\n`), '--map', 'label.affiliate=Partner', '--existing', '1');
   assert.match((await run('Big Media')).stderr, /line 2.*Partner.*Big Media.*a label of 1 to 64/);
