@@ -46,10 +46,12 @@ static int check_space(void *context, uint64_t bytes)
  * of creation follow them, because users' formulas refer to the parameters by position. */
 int report_write_xlsx(struct report_run *run, FILE *file)
 {
-    enum { FIXED = 10, ORIGIN = FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA };
+    enum { FIXED = 12, ORIGIN = FIXED + REPORT_KEYS + 1 + REPORT_CRITERIA };
     const struct report_request *request = run->request;
     const char *casino = run->x != NULL ? run->x->api->operator_name : NULL;
-    char seq[24], now[TIME_TEXT_MAX];
+    const char *rank_order = request->lowest_first ? "lowest" : "highest";
+    const bool is_ranked = request->sort != NULL;
+    char seq[24], top[24], now[TIME_TEXT_MAX];
     struct xlsx_parameter parameters[] = {
         {"report", request->definition->name},
         {"from", request->from},
@@ -59,7 +61,11 @@ int report_write_xlsx(struct report_run *run, FILE *file)
         {"in", request->in},
         {"unchecked", request->query.unchecked ? "true" : ""},
         {"partial", request->query.partial ? "true" : ""},
-        {"order", request->query.newest_first ? "newest" : ""},
+        {"sort", is_ranked ? request->sort->name : ""},
+        {"order", is_ranked                     ? rank_order
+                  : request->query.newest_first ? "newest"
+                                                : ""},
+        {"top", is_ranked ? top : ""},
         {"exclude_provider",
          request->query.excluded_providers.len > 0 ? request->excluded_providers : ""},
         [FIXED + REPORT_KEYS] = {"exclude_segment", request->excluded_segments},
@@ -79,6 +85,7 @@ int report_write_xlsx(struct report_run *run, FILE *file)
 
     time_render(time_now_ms(), now);
     snprintf(seq, sizeof seq, "%" PRIu64, run->as_of_seq);
+    snprintf(top, sizeof top, "%" PRIu64, (uint64_t)request->limit);
     for (unsigned key = 0; key < REPORT_KEYS; key++) {
         const struct slice filter = request->query.filters[key]; /* NUL-terminated */
 

@@ -56,6 +56,7 @@ test('a request that cannot be ranked says why', async () => {
     ['ggr', 'sort=ggr&currency=EUR&top=10001', /top.*10000/],
     ['ggr', 'sort=ggr&currency=EUR&order=newest', /highest or lowest/],
     ['ggr', 'top=3', /sort/],
+    ['ggr', 'sort=ggr&currency=EUR&limit=3', /one page.*`top`/],
     ['ggr', 'group_by=week,month', /week without/],
     ['exceptions', 'sort=amount', /no parameter `sort`/],
   ]) {

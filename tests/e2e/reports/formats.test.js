@@ -48,7 +48,7 @@ test('a report includes what was just acknowledged', async () => {
     assert.deepEqual([body.as_of_seq, body.rows[0].bet_count], [seq, i + 1]);
   }
   await money('/v1/wins', { id: 'w', amount: '4', bet: 'b0' });
-  assert.match((await report('ggr')).stdout, /^EUR +10.00000 +4.00000 +6.00000 +40.00 +4 +1 +0 +6.00000$/m);
+  assert.match((await report('ggr')).stdout, /^EUR +10.00000 +4.00000 +6.00000 +40.00 +4 +1 +0 +6.00000 +6.00000$/m);
 });
 
 test('a win that names only its bet settles its round and counts for its game', async () => {
@@ -164,6 +164,12 @@ test('a history, a report and an export read a period alike', async () => {
       [expected, expected, expected],
     );
   }
+});
+
+test('a ranked workbook says that it has only the top rows', async () => {
+  await report('ggr --currency EUR --group-by game --sort ggr --order lowest --top 2 --output ranked.xlsx');
+  const { sort, order, top } = Object.fromEntries((await sheet('ranked.xlsx', 2)).map((line) => line.split(',')));
+  assert.deepEqual([sort, order, top], ['ggr', 'lowest', '2']);
 });
 
 test("a workbook names the casino and its time of creation, below the report's parameters", async () => {

@@ -134,7 +134,7 @@ function results({ name, bars, totals, sums = [], limit = 400 }, query) {
   if (name === 'statement' && !query.player) {
     return div('card', empty('Enter a player’s ID', 'The statement lists that player’s entries.', 'player'));
   }
-  return paged((after) => get(path, { ...query, after, limit }), (page, partial) => {
+  return paged((after) => get(path, query.sort ? query : { ...query, after, limit }), (page, partial) => {
     if (page.rows.length === 0) {
       return div('card', empty('Nothing in this period', 'Try other dates or filters.', 'report'));
     }
