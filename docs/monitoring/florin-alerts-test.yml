@@ -1322,7 +1322,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
-              summary: "Many players of the provider p1 are refused."
+              summary: "Transactions of many players of the provider p1 are refused or rolled back."
               runbook: "docs/monitoring/README.md#florinprincipalrefused"
           - exp_labels: {severity: "warn", role: "provider", principal: "p4"}
             exp_annotations:

@@ -72,3 +72,27 @@ tests:
       - eval_time: 166m
         alertname: FlorinPrincipalStopped
         exp_alerts: []
+  # All requests of a small provider are refused, but a node sees five of its players only now and then.
+  # So the page is often pending and never fires, which must not hold back either warning.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x59 1x30'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x90'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+60x59 3600x30'}
+      - {series: 'florin_principal_failing{principal="p1",role="provider",sign="players"}', values: '_x60 1x3 stale _x3 1x3 stale _x3 1x3 stale _x3 1x3 stale'}
+      - {series: 'florin_principal_failing{principal="p1",role="provider",sign="streak"}', values: '_x64 1x3 stale _x3 1x3 stale _x3 1x3 stale _x3 1x3'}
+    alert_rule_test:
+      - eval_time: 86m
+        alertname: FlorinPrincipalRefused
+        exp_alerts:
+          - exp_labels: {severity: "warn", role: "provider", principal: "p1"}
+            exp_annotations:
+              summary: "Requests in the name of the provider p1 keep failing."
+              runbook: "docs/monitoring/README.md#florinprincipalrefused"
+      - eval_time: 86m
+        alertname: FlorinPrincipalStopped
+        exp_alerts:
+          - exp_labels: {severity: "warn", role: "provider", principal: "p1", flow: "bet"}
+            exp_annotations:
+              summary: "The provider p1 has stopped booking: bet."
+              runbook: "docs/monitoring/README.md#florinprincipalstopped"

@@ -641,11 +641,13 @@ groups:
         for: 5m
         labels: {severity: page}
         annotations:
-          summary: "Many players of the {{ $labels.role }} {{ $labels.principal }} are refused."
+          summary: "Transactions of many players of the {{ $labels.role }} {{ $labels.principal }} are refused or rolled back."
           runbook: "docs/monitoring/README.md#florinprincipalrefused"
 
       - alert: FlorinPrincipalRefused
-        expr: max by (deployment, role, principal) (florin_principal_failing) unless on (deployment, principal) ALERTS{severity="page"}
+        expr: |
+          max by (deployment, role, principal) (florin_principal_failing)
+          unless on (deployment, principal) ALERTS{severity="page",alertstate="firing"}
         for: 10m
         labels: {severity: warn}
         annotations:
@@ -676,7 +678,7 @@ groups:
         expr: |
           (florin:stopped{role="provider"} >= 200 or florin:stopped{role="gateway"} >= 15
             or florin:idle:1d and on (deployment) florin_principals_failing)
-          unless on (deployment, principal) ALERTS{severity="page"}
+          unless on (deployment, principal) ALERTS{severity="page",alertstate="firing"}
         for: 10m
         labels: {severity: warn}
         annotations:
