@@ -33,6 +33,7 @@ test('a wrong secret at another node is on the first screen, with its cause', as
   await tab.main.getByRole('link', { name: 'Provider studio is failing' }).click();
   await tab.see('Bad signature', tab.card('Refused requests'));
   await tab.see('25', tab.stat('Doubtful'));
+  assert.equal(await tab.main.locator('.page-header .badge').innerText(), 'Failing');
 });
 
 test("a provider's page lists the requests with a wrong API key", async (t) => {
@@ -41,5 +42,15 @@ test("a provider's page lists the requests with a wrong API key", async (t) => {
   const tab = await testTab(t, browser, home.nodes[0], 'platform');
   await tab.open('overview');
   await tab.main.getByRole('link', { name: 'Provider demo is failing' }).click();
-  await tab.see(RegExp(`127.0.0.1, key ${key}Bad credentials20`), tab.card('Refused requests'));
+  await tab.see(RegExp(`127.0.0.1${key}Bad credentials20`), tab.card('Refused requests'));
+  assert.ok(await tab.card('Refused requests').getByText(key).evaluate((cell) => cell.scrollWidth <= cell.clientWidth), 'the key is cut off');
+});
+
+test('no screen says that nothing was booked while a node does not answer', async (t) => {
+  await s2.nodes[0].stop();
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await tab.open('provider', { id: 'demo' });
+  await tab.see(/Failing: Wrong, disabled or expired key/);
+  assert.doesNotMatch(await tab.main.innerText(), /Nothing booked/);
+  await tab.see(/No answer from .*shard s2\. Transactions may be missing/);
 });

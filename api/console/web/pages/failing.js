@@ -24,9 +24,14 @@ const CAUSES = {
 /** @returns {Promise<RequestCounts>} */
 export const readCounts = () => get('/request-counts', { all_nodes: true });
 
-/** @param {Recent} recent Of a principal that is failing. */
-export const failureText = ({ failure = '', booked }) =>
-  `${CAUSES[failure] ?? label(failure)}. ${booked === 0 ? 'Nothing' : formatCount(booked)} booked in 15 minutes.`;
+/**
+ * Gives the number of bookings only if every node has answered.
+ * @param {Recent} recent Of a principal that is failing.
+ * @param {RequestCounts} all
+ */
+export const failureText = ({ failure = '', booked }, { unanswered = [] }) =>
+  `${CAUSES[failure] ?? label(failure)}.${unanswered.length > 0
+    ? '' : ` ${booked === 0 ? 'Nothing' : formatCount(booked)} booked in 15 minutes.`}`;
 
 /** @param {Recent} recent */
 const titleOf = ({ role, id }) => `${label(role)} ${id} is failing`;
@@ -34,8 +39,9 @@ const titleOf = ({ role, id }) => `${label(role)} ${id} is failing`;
 /** @param {Recent} recent A platform has no page, and no list of refused requests. */
 const addressOf = ({ role, id }) => (role === 'platform' ? undefined : href(role, { id }));
 
-/** @returns {Promise<Recent[] | null>} null if the read has failed. */
-const readFailing = () => readCounts().then(({ recent = [] }) => recent.filter(({ failure }) => failure), () => null);
+/** @returns {Promise<(Recent & {text: string})[] | null>} null if the read has failed. */
+const readFailing = () => readCounts().then((all) => (all.recent ?? [])
+  .filter(({ failure }) => failure).map((recent) => ({ ...recent, text: failureText(recent, all) })), () => null);
 
 /** The rows of the overview's card Needs attention. */
 export const failingRows = () => load(readFailing, (failing) => {
@@ -43,10 +49,10 @@ export const failingRows = () => load(readFailing, (failing) => {
     return div('attention', div({}, h('strong', {}, 'Providers and gateways')), h('span', 'badge warn', 'Not checked'));
   }
   return failing.map((recent) => h(addressOf(recent) ? 'a' : 'div', { class: 'attention', href: addressOf(recent) },
-    div({}, h('strong', {}, titleOf(recent)), muted(failureText(recent))),
+    div({}, h('strong', {}, titleOf(recent)), muted(recent.text)),
     h('span', 'badge bad', formatCount(recent.refused + recent.doubtful))));
 }, EVERY_MS);
 
 export const failingNotices = () => load(readFailing, (failing) => failing?.map((recent) =>
-  notice('warn', `${titleOf(recent)}: ${failureText(recent)}`,
+  notice('warn', `${titleOf(recent)}: ${recent.text}`,
     addressOf(recent) && h('a', { href: addressOf(recent) }, 'Refused requests'))), EVERY_MS);

@@ -82,8 +82,12 @@ const errorsText = ({ node, since }, { invalid, denied, throttled, failed }) =>
   `Errors at node ${node} since ${formatTime(since)}: ${formatCount(invalid)} invalid, ${formatCount(denied)} denied, ` +
   `${formatCount(throttled)} throttled and ${formatCount(failed)} failed.`;
 
-/** @param {Principal} principal */
-const statusOf = ({ disabled }) => badge(disabled ? 'disabled' : 'active');
+/**
+ * @param {Principal} principal
+ * @param {Recent} [recent]
+ */
+const statusOf = ({ disabled }, recent) =>
+  (recent?.failure && !disabled ? h('span', 'badge bad', 'Failing') : badge(disabled ? 'disabled' : 'active'));
 
 /**
  * @param {Kind} kind
@@ -94,10 +98,7 @@ function principalList(kind, counts) {
   const render = (principals, all) => table(principals, [
     { title: 'ID', cell: ({ id }) => idLink(kind, id) },
     { title: 'Dialect', cell: ({ dialect }) => dialectName(dialect?.name) },
-    {
-      title: 'Status',
-      cell: (each) => (recentOf(all, each.id)?.failure && !each.disabled ? h('span', 'badge bad', 'Failing') : statusOf(each)),
-    },
+    { title: 'Status', cell: (each) => statusOf(each, recentOf(all, each.id)) },
     ...RESULTS.map(([result]) =>
       ({ title: label(result), class: 'num', cell: (/** @type {Principal} */ { id }) => resultCount(all, id, result) })),
     { title: 'Last booking', cell: ({ id }) => lastBooking(recentOf(all, id)) },
@@ -138,11 +139,18 @@ export function providersPage() {
   ];
 }
 
-/** @param {string} id */
-const traffic = (id) => load(readCounts, (all) => {
+/**
+ * @param {Principal} principal
+ * @param {HTMLElement} status The place of the page's badge, which follows the counts.
+ */
+const traffic = (principal, status) => load(readCounts, (all) => {
+  const { id } = principal;
   const [counts, recent] = [countsOf(all, id), recentOf(all, id)];
+  const missing = unansweredNotice(all.unanswered ?? [], 'Transactions');
+  fill(status, statusOf(principal, recent));
   return [
-    recent?.failure && div('note', notice('warn', `Failing: ${failureText(recent)}`)),
+    recent?.failure && div('note', notice('warn', `Failing: ${failureText(recent, all)}`)),
+    missing && div('note', missing),
     stats([
       ...RESULTS.map(([result, meaning]) => /** @type {[string, string, string]} */ ([label(result), resultCount(all, id, result), meaning])),
       ['Error rate', errorRate(counts) || '–', `${plural(total(counts), 'request')} to node ${all.node}`],
@@ -211,10 +219,11 @@ function principalPage(principal, params) {
   /** @type {(text: string, run: (p: Principal) => unknown, classes?: string) => Node | false} */
   const action = (text, run, classes = 'small') =>
     can('operate') && button(text, () => run(principal), classes);
+  const status = div('row', statusOf(principal));
   return [
     pageHeader(id, {
       above: h('a', { href: href('providers') }, 'Providers'),
-      beside: statusOf(principal),
+      beside: status,
       actions: action(disabled ? 'Enable' : 'Disable', togglePrincipal, disabled ? '' : 'danger'),
     }),
     dialect?.overlap_until && notice('info',
@@ -222,7 +231,7 @@ function principalPage(principal, params) {
       action('Revoke now', endOverlap)),
     principal.role === 'provider' && !principal.silent_losses &&
       silentLossesOffer(id, action('Treat them as lost', acceptSilentLosses)),
-    div('card', traffic(id)),
+    div('card', traffic(principal, status)),
     card('Refused requests', refusedList(principal, params)),
     div('columns halves',
       card('Connection', connection(principal), dialect && [
