@@ -41,6 +41,16 @@ test('a node that starts later never calls it connected', async () => {
   assert.equal(await isConnected(working), false);
 });
 
+test('its free space does not count towards the majority that writes need', async () => {
+  await working.stop();
+  working.config.disk_reserve = '1TiB';
+  working.start();
+  await waitFor('the refusal of writes', async () => {
+    const texts = await Promise.all([leader, working].map(async (node) => (await node.request('operator', 'GET', '/metrics')).text));
+    return /^florin_writes_refused 1/m.test(texts.join(''));
+  });
+});
+
 test('it is connected again once it runs', async () => {
   frozen.process.kill('SIGCONT');
   for (const node of [leader, working]) await waitFor('the member', () => isConnected(node));
