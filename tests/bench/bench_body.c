@@ -11,6 +11,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "api/metrics/principals.h"
 #include "api/request/route.h"
 #include "api/v1/handlers.h"
 #include "api/server.h"
@@ -117,6 +118,7 @@ static void rig_init(struct rig *r)
     r->api.gate = gate_new(&options);
     r->api.origins = &r->origins;
     r->api.bodies = &r->bodies;
+    r->api.principal_metrics = principal_metrics_new();
     gate_publish(r->api.gate, &view);
 }
 
@@ -220,6 +222,7 @@ int main(int argc, char **argv)
                measure(&r, &load, true, seconds / 2));
         fflush(stdout);
     }
+    principal_metrics_free(r.api.principal_metrics);
     gate_free(r.api.gate);
     turns_release(&r.bodies);
     bytes_release(&r.outcomes);
