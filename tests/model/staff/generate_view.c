@@ -47,7 +47,7 @@ void generator_closing(struct generator *g, struct command *c)
         {SET_METADATA, PLAYER_ACTIVE},
     };
     /* The first three close the account. */
-    const unsigned i =
+    unsigned i =
         chance_below(&g->chance, generator_percent(g, 30) ? 3 : sizeof updates / sizeof *updates);
 
     command_init(c);
@@ -58,6 +58,13 @@ void generator_closing(struct generator *g, struct command *c)
     if (!model_player(&g->model, c->player)->exists) {
         c->type = COMMAND_PLAYER_CREATE;
         return;
+    }
+    /* Only level 9 refuses a plain closing, and only of an account whose records are kept. */
+    const struct m_player *p = model_player(&g->model, c->player);
+
+    if (g->model.level_9 && !g->model.level_10 && (p->records_kept || !p->closed) &&
+        generator_percent(g, 50)) {
+        i = p->records_kept ? 2 : 0;
     }
     c->sets = updates[i].sets | (generator_percent(g, 10) ? SET_METADATA : 0);
     c->status = updates[i].status;

@@ -119,7 +119,7 @@ static enum verdict pay(struct turn *t, unsigned slot)
     if (slot == SETTLE && standing_minor(&story->slots[BET]) == 0) {
         return story->opened ? VERDICT_INVALID_BET : VERDICT_UNKNOWN_ROUND;
     }
-    if (slot == SETTLE && won_minor(story) > 0 && t->level >= FEATURE_LEVEL_10 && t->is_open) {
+    if (slot == SETTLE && won_minor(story) > 0 && t->level >= FEATURE_LEVEL_10) {
         return VERDICT_TOTAL_DIFFERS;
     }
     if (slot == SETTLE && (won_minor(story) > 0 || story->slots[BET].overtaken)) {

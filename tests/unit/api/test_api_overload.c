@@ -215,7 +215,8 @@ static void what_mends_an_overload_is_not_refused(void **state)
     assert_status(r, 201);
     rig_get(r, "/v1/players/alice");
     assert_status(r, 200);
-    assert_int_equal(exempt_calls(r), 3); /* one lists the currencies for similar names */
+    /* One lists the currencies for similar names, and one finds the player's last entry. */
+    assert_int_equal(exempt_calls(r), 4);
 
     r->key = "platform";
     rig_post(r, "/v1/sessions", "{\"player\":\"alice\",\"provider\":\"demo\",\"game\":\"dice\"}");

@@ -257,13 +257,19 @@ static void one_call_each(void **state)
          {"w1", "alice", "EUR", "5", "bank"},
          "POST /v1/withdrawals ",
          "{\"id\":\"w1\",\"player\":\"alice\",\"currency\":\"EUR\",\"amount\":\"5\",\"gateway\":"
-         "\"bank\"}"},
-        {command_named("withdrawal confirm"), {"w1"}, "POST /v1/withdrawals/w1/confirm ", "{}"},
+         "\"bank\",\"seen\":\"\"}"},
+        {command_named("withdrawal confirm"),
+         {"w1"},
+         "POST /v1/withdrawals/w1/confirm ",
+         "{\"seen\":\"\"}"},
         {command_named("withdrawal confirm"),
          {"w1", "2.5"},
          "POST /v1/withdrawals/w1/confirm ",
-         "{\"amount\":\"2.5\"}"},
-        {command_named("withdrawal cancel"), {"w1"}, "POST /v1/withdrawals/w1/cancel ", "{}"},
+         "{\"amount\":\"2.5\",\"seen\":\"\"}"},
+        {command_named("withdrawal cancel"),
+         {"w1"},
+         "POST /v1/withdrawals/w1/cancel ",
+         "{\"seen\":\"\"}"},
         {command_named("player show"), {"alice"}, "GET /v1/players/alice ", ""},
         {command_named("player status"),
          {"alice", "blocked"},
@@ -338,9 +344,10 @@ static void a_withdrawal_ends_for_its_player(void **state)
     r.ctl.options.player = "alice";
     assert_int_equal(command_named("withdrawal confirm")(&r.ctl, part, 2), CTL_OK);
     assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4,
-                        "{\"amount\":\"2.5\",\"player\":\"alice\"}");
+                        "{\"amount\":\"2.5\",\"player\":\"alice\",\"seen\":\"\"}");
     assert_int_equal(command_named("withdrawal cancel")(&r.ctl, part, 1), CTL_OK);
-    assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4, "{\"player\":\"alice\"}");
+    assert_string_equal(strstr(got(&r.a, r.a.last), "\r\n\r\n") + 4,
+                        "{\"player\":\"alice\",\"seen\":\"\"}");
     rig_close(&r);
 }
 
