@@ -96,3 +96,21 @@ tests:
             exp_annotations:
               summary: "The provider p1 has stopped booking: bet."
               runbook: "docs/monitoring/README.md#florinprincipalstopped"
+  # No node is scraped for ten minutes, when a provider has been stopped for two hours.
+  - interval: 1m
+    input_series:
+      - {series: 'florin_principals_failing{instance="n1"}', values: '0x180 stale _x9 0x40'}
+      - {series: 'florin_build_info{instance="n1"}', values: '1x180 stale _x9 1x40'}
+      - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+300x59 18000x120 stale'}
+    alert_rule_test:
+      - eval_time: 3h30m
+        alertname: FlorinPrincipalStopped
+        exp_alerts:
+          - exp_labels: {severity: "page", role: "provider", principal: "p1"}
+            exp_annotations:
+              summary: "The provider p1 has stopped booking."
+              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+          - exp_labels: {severity: "page", role: "provider"}
+            exp_annotations:
+              summary: "All providers have stopped booking."
+              runbook: "docs/monitoring/README.md#florinprincipalstopped"
