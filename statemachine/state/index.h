@@ -32,7 +32,8 @@ enum index_kind {
     INDEX_ACTION_BY = 25, /* principal; the position is the action's number */
     INDEX_ACTION_ON = 26, /* subject, and action_owner; likewise */
     /* Level 10, and likewise only from the first record of that level on. */
-    INDEX_NOT_PLAY = 27, /* player: the applied records for which record_is_play is false */
+    INDEX_NOT_PLAY = 27,        /* player: the applied records for which record_is_play is false */
+    INDEX_UNALLOCATED_OUT = 28, /* no name: the records that take money out of house:unallocated */
 };
 
 enum {

@@ -17,6 +17,7 @@ static const struct {
     [LIST_HISTORY] = {list_history, true},
     [LIST_HISTORY_AHEAD] = {list_history_ahead, true},
     [LIST_NOT_PLAY] = {list_not_play, true},
+    [LIST_SENT_BACK] = {list_sent_back, false},
     [LIST_BALANCE_AT] = {list_balance_at, true},
     [LIST_ROUND] = {list_round, true},
     [LIST_RECORD] = {list_record, false},

@@ -45,12 +45,12 @@ int step_scan(struct step *step, enum store_table table, struct slice prefix, st
 int step_scan_index(struct step *step, enum index_kind kind, struct slice name, struct slice second,
                     step_row_fn *row);
 
-/* One function for each kind of list: names.c, records.c, history.c, activity.c. */
+/* One function for each kind of list: names.c, records.c, history.c, activity.c, sent_back.c. */
 typedef int list_fn(struct step *step);
 list_fn list_players, list_principals, list_currencies, list_rule_sets, list_weights, list_sessions;
 list_fn list_holds, list_round, list_rounds, list_record, list_references, list_house_entries,
     list_by_id, list_by_scoped_id;
 list_fn list_history, list_history_ahead, list_not_play, list_balance_at;
-list_fn list_activity;
+list_fn list_activity, list_sent_back;
 
 #endif

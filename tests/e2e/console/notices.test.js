@@ -7,7 +7,7 @@ import { correction, hire, nextMillisecond, payment, unique } from '../staff/des
 import { addStaff } from '../staff/support.js';
 import { SEND, WORK } from '../staff/work.js';
 import { moneyOf } from '../support/money.js';
-import { Stripe, payment as cardPayment } from '../support/providers/stripe.js';
+import { Stripe, payment as cardPayment, refund as cardRefund } from '../support/providers/stripe.js';
 import { startShards } from '../support/shards.js';
 import { launchBrowser, openTab } from './support.js';
 
@@ -39,6 +39,8 @@ async function setAside(player) {
   await freeze(player, false);
   return `pi_${player}`;
 }
+
+const SENT_BACK = ['unallocated', 'Of an unallocated payment at cards that names this player, 500.00 EUR has gone back to the payer.'];
 
 /** The approval of a correction of 500, after `meanwhile`. */
 const approving = (meanwhile) => async (player) => {
@@ -76,6 +78,23 @@ const CASES = {
   'the approval of a correction, beside an unallocated payment': {
     work: approving(setAside),
     notices: [['unallocated', 'An unallocated payment of 500.00 EUR at cards names this player.']], stopped: 100, after: 600,
+  },
+  'the approval of a correction, after the gateway has refunded the unallocated payment': {
+    work: approving(async (player) => cards.deliver(cardRefund(`re_${player}`, await setAside(player), 500_00))),
+    notices: [SENT_BACK], stopped: 100, after: 600,
+  },
+  'a correction, after a colleague has refunded the unallocated payment': {
+    work: given(async (player) => send('ben', `unallocated/${await setAside(player)}/refund`, { gateway: 'cards' }),
+      (player) => WORK.correction(player, '500')),
+    notices: [SENT_BACK], stopped: 100, after: 600,
+  },
+  'a correction, after the payment was assigned to a player of the other shard': {
+    async work(player) {
+      const other = await send('platform', 'players', { id: unique('p'), shard: 'home' });
+      await send('ben', `unallocated/${await setAside(player)}/assign`, { gateway: 'cards', player: other.id });
+      return WORK.correction(player, '80');
+    },
+    after: 180,
   },
   'an assignment, while a correction waits': {
     work: given((player) => ask(player).then(() => setAside(player)), WORK.assign),
@@ -124,6 +143,22 @@ const CASES = {
   'the payout of a blocked player': {
     work: given((player) => update(player, { status: 'blocked' }).then(() => hold(player, '40')), WORK.confirm),
     notices: [['restricted', 'The player is blocked.']], stopped: 60, after: 60,
+  },
+  'a payout, after a credit that may have returned the withdrawal': {
+    work: given(async (player) => [await hold(player, '60'), await send('ben', 'corrections', correction(player, '59'))][0], WORK.confirm),
+    notices: [['by_hand', 'ben has already booked a credit correction of 59.00 EUR.']], stopped: 99, after: 99,
+  },
+  'a payout, whose withdrawal follows a goodwill credit': {
+    work: given((player) => send('ben', 'corrections', correction(player, '60')).then(() => hold(player, '60')), WORK.confirm),
+    after: 100,
+  },
+  'a credit that equals a colleague’s payout': {
+    work: given(async (player) => send('ben', `withdrawals/${await hold(player, '60')}/confirm`, {}), (player) => WORK.correction(player, '60')),
+    notices: [['by_hand', 'ben has already booked a payout of 60.00 EUR.']], stopped: 40, after: 100,
+  },
+  'a missing win that equals a correction from before its late bet': {
+    work: given((player) => send('ben', 'corrections', correction(player, '30')).then(() => bet(player)), (player) => WORK.settle(player, 'r', '30')),
+    notices: [['by_hand', 'ben has already booked a credit correction of 30.00 EUR.']], stopped: 120, after: 150,
   },
   'the cancellation of a debtor’s withdrawal': {
     async work(player) {

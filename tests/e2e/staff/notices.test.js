@@ -5,7 +5,7 @@ import { after, test } from 'node:test';
 
 import { BUILD, startCluster } from '../support/cluster.js';
 import { moneyOf } from '../support/money.js';
-import { Stripe, payment as cardPayment } from '../support/providers/stripe.js';
+import { Stripe, payment as cardPayment, refund as cardRefund } from '../support/providers/stripe.js';
 import { run } from '../support/util.js';
 import { balance, correction, hire, outcome, payment, unique } from './desk.js';
 import { addStaff } from './support.js';
@@ -213,4 +213,35 @@ test('at a terminal, florinctl goes on only after yes', async () => {
   assert.match(declined.stdout, /notice same_amount: bank has already booked a deposit of 100\.00 EUR.*Type yes.*add --seen [0-9a-f]{12}/s);
   assert.deepEqual([declined.code, await balance(cluster, player)], [7, 100]);
   assert.deepEqual([(await typing('yes\n')).code, await balance(cluster, player)], [0, 200]);
+});
+
+test('a view that is too far back to reach stops a correction as unchecked', async () => {
+  const { cluster, newPlayer, post, send, read, money } = now;
+  const player = await newPlayer('30000');
+  const { last_seq: view } = await read(`players/${player}`);
+  for (let n = 0; n < 26; n++) {
+    await send('provider', 'batches', { transactions: Array.from({ length: 1000 }, (_, i) => money(player, '1', { type: 'bet', id: `${player}-${n}-${i}` })) });
+  }
+  const request = { ...correction(player, '7'), since_seq: view };
+  const stopped = await post('anna', 'corrections', request);
+  assert.deepEqual([codesOf(stopped), await balance(cluster, player)], [['unchecked'], 4000]);
+  assert.deepEqual(codesOf(await post('anna', 'corrections', { ...request, since_seq: null, dry_run: true })), []);
+  await send('anna', 'corrections', { ...request, seen: stopped.body.seen });
+});
+
+test('a refunded payment is found behind more refunds than one step of the list reads', async () => {
+  const { cluster, newPlayer, post, update } = now;
+  const [player, till] = await Promise.all([newPlayer(), new Stripe(cluster, 'till').create()]);
+  await update(player, { frozen: true });
+  await till.deliver(cardPayment('pi_own', player, 500_00));
+  await update(player, { frozen: false });
+  await till.deliver(cardRefund('re_own', 'pi_own', 500_00));
+  for (let n = 0; n < 21; n++) {
+    await Promise.all(Array.from({ length: 100 }, async (_, i) => {
+      await till.deliver(cardPayment(`pi_${n}_${i}`, 'nobody', 1_00));
+      await till.deliver(cardRefund(`re_${n}_${i}`, `pi_${n}_${i}`, 1_00));
+    }));
+  }
+  const { notices } = (await post('anna', 'corrections', correction(player, '500'))).body;
+  assert.deepEqual(notices.map(({ code, gateway, id }) => [code, gateway, id]), [['unallocated', 'till', 'pi_own']]);
 });
