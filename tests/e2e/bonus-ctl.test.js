@@ -43,7 +43,7 @@ test('a set of weights cannot be changed, so mistakes in its file are reported',
   const header = 'provider;game;percent\n';
   const mistakes = [
     ['', /has no rules/],
-    ['demo;dice;1.0', /line 2, column percent/], // of a column of fractions
+    ['demo;dice;1.0', /set --unit to fraction/],
     ['demo;dice;10,50%', /line 2, column percent/],
     ['demo;a;1\nNet Ent;dice;1', /line 3, column provider/],
     ['demo;a\tb;1', /line 2, column game/],

@@ -87,7 +87,7 @@ test('a wrong --metrics-file is a usage error', async () => {
   await run('mkfifo', [cluster.path('pipe.prom')]);
   for (const [args, message] of [
     [['--postgres', postgres.url, '--metrics-file', 'a.prom'], /needs --postgres and --follow/],
-    [[...follow, '--metrics-file', 'missing/a.prom'], /cannot write missing\/a\.prom/],
+    [[...follow, '--metrics-file', 'missing/a.prom'], /write beside missing\/a\.prom: No such file/],
     [[...follow, '--metrics-file', 'a"b.prom'], /labels the metric/],
     [[...follow, '--metrics-file', 'pipe.prom'], /pipe\.prom is not a regular file/],
   ]) {
