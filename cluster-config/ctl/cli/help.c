@@ -50,8 +50,8 @@ static const char general_help[] =
     "  5  The key is missing, invalid or not allowed to do this.\n"
     "  6  The key's allowance does not cover the operation, which waits for approval.\n"
     "      Nothing has moved.\n"
-    "  7  There are notices to read. Nothing has moved. If the request is still right,\n"
-    "      repeat it with --seen. A job that runs unattended needs a service key.\n"
+    "  7  There are notices to read. Nothing has moved. If the request is still\n"
+    "      right, repeat it with --seen. An unattended job needs a service key.\n"
     "  70  `restore` or `recover` failed and changed nothing.";
 
 /* The second word of the command's name ("" if it has none), or NULL if the first differs. */

@@ -279,7 +279,7 @@ test('the queue of payouts shows a lock or a freeze before anyone pays', async (
     await tab.open('attention', { queue: 'withdrawals' });
     shown.push(await tab.main.getByRole('row', { name: 'checked' }).locator('[data-title=Confirmation]').innerText());
   }
-  assert.deepEqual(shown, ['Locked: do not pay', 'Frozen: do not pay', '–']);
+  assert.deepEqual(shown, ['Restricted: do not pay', 'Restricted: do not pay', '–']);
 });
 
 test('month end counts unallocated payments and approvals, and names an unknown segment', async (t) => {

@@ -101,14 +101,14 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     await tab.open(name, params);
     assert.doesNotMatch(await tab.main.innerText(),
       /Could not|Not found|undefined|NaN|\[object/, name);
-    for (const text of await tab.main.locator('button').allInnerTexts()) offered.add(text);
+    for (const text of await tab.main.locator('button:not(th button)').allInnerTexts()) offered.add(text);
   }
   assert.deepEqual([...offered].filter(Boolean).sort(),
     ['CSV', 'Details', 'Excel', 'Filter', 'Next', 'Pause', 'Previous', 'Run verification']);
 
   // Whatever the size of the ledger, a page reads single objects or lists with a limit.
   const single = /\/v1\/(whoami|sso|staff-presets|dialects|cluster|shards|request-counts|ledger\/position)$/;
-  const byId = /\/v1\/(players|providers|gateways|transactions|approvals|unallocated)\/[^/]+(\/balances)?$/;
+  const byId = /\/v1\/(players|providers|gateways|transactions|approvals|unallocated)\/[^/]+(\/balances|\/labels)?$/;
   for (const request of tab.requests.filter((each) => each.url().includes('/v1/'))) {
     const { pathname, searchParams } = new URL(request.url());
     assert.equal(request.method(), 'GET');

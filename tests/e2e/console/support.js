@@ -228,13 +228,13 @@ class Tab {
     await this.audit(`${name}-light`, 'light');
   }
 
-  /** Checks the page on a phone, where no button may be out of view to the side. */
+  /** Checks the page on a phone, where no button may be out of view to the side. A column's heading scrolls with its table. */
   async lookNarrow(name, theme = 'light') {
     const wide = this.page.viewportSize();
     await this.page.setViewportSize({ width: 390, height: 844 });
     try {
       await this.audit(`${name}-narrow`, theme);
-      const outside = await this.page.locator('main, main button, dialog :is(button, input, select)')
+      const outside = await this.page.locator('main, main button:not(th button), dialog :is(button, input, select)')
         .evaluateAll((all) => all.filter((each) => each.getBoundingClientRect().right > 390 ||
           (each.matches('main') && document.documentElement.scrollWidth > 390))
           .map((each) => each.outerHTML.slice(0, 80)));
