@@ -25,7 +25,6 @@ enum { RESENT_BATCHES = 8 };
 struct test {
     struct cluster cluster;
     struct http http;
-    const char *florinctl;
     int bets; /* the next one's number */
 };
 
@@ -292,7 +291,7 @@ static void audit(struct test *t)
         cluster_url(&t->cluster, i, url, "%s", "");
         snprintf(command, sizeof command,
                  "FLORIN_ENDPOINTS=%s FLORIN_KEY=%s '%s' ledger --verify | grep -q '^verified:'",
-                 url, t->cluster.platform_key, t->florinctl);
+                 url, t->cluster.platform_key, t->cluster.florinctl);
         if (system(command) != 0) {
             cluster_die(&t->cluster, "the ledger of node %d does not verify", i + 1);
         }
@@ -314,7 +313,6 @@ int main(int argc, char **argv)
     }
     curl_global_init(CURL_GLOBAL_DEFAULT);
     http_init(&t.http);
-    t.florinctl = argv[2];
     t.cluster.florind = argv[1];
     n = list_points(&t, points);
     t.cluster.config = "http_threads = 160\nsegment_bytes = 64KiB\n"
@@ -323,6 +321,7 @@ int main(int argc, char **argv)
                        "100\ngroup_bytes = 16KiB\n"
                        "election_timeout = 500ms\nheartbeat = 50ms\nrequest_timeout = 1s\n";
     cluster_make(&t.cluster, argv[1], NODES);
+    t.cluster.florinctl = argv[2];
     cluster_start_all(&t.cluster);
     cluster_wait_ready(&t.cluster);
     cluster_seed(&t.cluster, 1, "1000000000");

@@ -62,7 +62,10 @@ async function repeat(site, exchanges, volatile) {
     const body = path === '/v1/imports/players' ? JSON.stringify({ ...JSON.parse(payload), existing: true }) : payload;
     const answer = await waitFor(`${method} ${path}`, async () => {
       site.setClocks(time);
-      const attempt = await send(site.shards[shard].nodes[0].url, method, path, { key, headers, body });
+      const sendWith = (text) => send(site.shards[shard].nodes[0].url, method, path, { key, headers, body: text });
+      let attempt = await sendWith(body);
+      // A person now reads the notices first.
+      if (attempt.body?.code === 'notices') attempt = await sendWith(JSON.stringify({ ...JSON.parse(body || '{}'), seen: attempt.body.seen }));
       assert.ok(attempt.status !== 503 && attempt.status !== 504, attempt.text);
       return attempt;
     });
