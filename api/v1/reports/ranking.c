@@ -31,7 +31,7 @@ static int compare_ranks(const void *left, const void *right, void *context)
 
 static void keep_top(struct ranking *r)
 {
-    qsort_r(r->table->rows, r->table->n_rows, sizeof *r->table->rows, compare_ranks, r);
+    qsort_r(r->table->rows, r->table->n_rows, sizeof(struct report_row *), compare_ranks, r);
     while (r->table->n_rows > r->table->limit) {
         free(r->table->rows[--r->table->n_rows]);
     }

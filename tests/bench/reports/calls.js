@@ -78,7 +78,7 @@ export function callsOf(today, entry) {
     list('search: a transaction', 'search', { q: entry.id }),
     list('search: a round', 'search', { q: entry.round }),
     ['player', `players/${player}`],
-    ...['balances', 'bonuses', 'free-rounds', 'notes', 'timeline'].map((part) => [`player: ${part}`, `players/${player}/${part}`]),
+    ...['balances', 'bonuses', 'free-rounds', 'labels', 'notes', 'timeline'].map((part) => [`player: ${part}`, `players/${player}/${part}`]),
     list('player: history', `players/${player}/transactions`, { limit: 15 }),
     list('player: history of a day', `players/${player}/transactions`, yesterday),
     list('player: deposits of the month', `players/${player}/transactions`, { ...month, type: 'deposit' }),

@@ -100,8 +100,8 @@ async function register({ int, pick }, wallet, player) {
   await wallet.launch(player);
 }
 
-async function importRows(what, rows) {
-  const { results } = await site.home.ok('platform', 'POST', `/v1/imports/${what}`, { [what]: rows });
+async function importRows(what, rows, options) {
+  const { results } = await site.home.ok('platform', 'POST', `/v1/imports/${what}`, { [what]: rows, ...options });
   assert.equal(results.length, rows.length);
   assert.deepEqual(results.flatMap((result, i) => (result.code ? [[rows[i], result]] : [])), []);
   return results;
@@ -128,7 +128,7 @@ async function moveIn(history, from, to) {
   for (const [shard, other, count] of [['home', 's2', players.length / 2], ['s2', 'home', players.length]]) {
     await site.home.ctlOk('shard', 'weight', shard, 100);
     await site.home.ctlOk('shard', 'weight', other, 0);
-    await importRows('players', players.slice(0, count));
+    await importRows('players', players.slice(0, count), { existing: shard === 's2' });
   }
   for (const repeats of [false, true]) {
     for (let i = 0; i < stories.length; i += 50) {
