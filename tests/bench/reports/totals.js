@@ -5,7 +5,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 
@@ -52,13 +51,16 @@ async function p99() {
   return (await Promise.all(bets)).map(([ms]) => ms).sort((a, b) => a - b)[Math.floor(0.99 * bets.length)];
 }
 
-/** The exporter and the database normally have hosts of their own, so here they yield the cores. */
+/** The exporter and the database normally have hosts of their own, so here they get core 1, and the rest core 0. */
 async function compareLatencies() {
   const [quiet, busy] = [[], []];
-  setPriority(Number(readFileSync(join(postgres.dir, 'data/postmaster.pid'), 'utf8').split('\n')[0]), constants.priority.PRIORITY_LOW);
+  const [postmaster] = readFileSync(join(postgres.dir, 'data/postmaster.pid'), 'utf8').split('\n');
+  const children = readFileSync(`/proc/${postmaster}/task/${postmaster}/children`, 'utf8').split(' ').filter(Boolean);
+  for (const pid of [postmaster, ...children]) await run('taskset', ['-apc', '1', pid]);
+  for (const pid of [node.process.pid, process.pid]) await run('taskset', ['-apc', '0', String(pid)]);
   for (let turn = 0; turn < TURNS; turn++) {
     quiet.push(await p99());
-    const exporter = spawn('nice', ['-n', '19', ...exportArgs(`busy${turn}`)], { env: cluster.env, stdio: 'ignore' });
+    const exporter = spawn('taskset', ['-c', '1', ...exportArgs(`busy${turn}`)], { env: cluster.env, stdio: 'ignore' });
     busy.push(await p99());
     exporter.kill();
     await once(exporter, 'exit');
