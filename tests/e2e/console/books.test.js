@@ -273,13 +273,21 @@ test('the queue of payouts shows a lock or a freeze before anyone pays', async (
   await cluster.addPlayer('checked', '30');
   await pay('withdrawals', 'checked', '30');
   const tab = await signIn(t, 'platform');
-  const shown = [];
+  const [shown, forbidden] = [[], []];
   for (const [locked, frozen] of [[true, false], [false, true], [false, false]]) {
     await cluster.ok('platform', 'PATCH', '/v1/players/checked', { withdrawals_locked: locked, frozen, reason: 'Ticket 10' });
     await tab.open('attention', { queue: 'withdrawals' });
     shown.push(await tab.main.getByRole('row', { name: 'checked' }).locator('[data-title=Confirmation]').innerText());
+    forbidden.push(/do not pay/i.test(await tab.main.innerText()));
   }
-  assert.deepEqual(shown, ['Restricted: do not pay', 'Restricted: do not pay', '–']);
+  assert.deepEqual(shown, ['Restricted', 'Restricted', '–']);
+  assert.deepEqual(forbidden, [true, true, false]);
+
+  // A self-excluded player is owed the payout, so nothing may tell staff to keep it.
+  await cluster.ok('platform', 'PATCH', '/v1/players/checked', { status: 'self_excluded', reason: 'Ticket 10' });
+  await tab.open('attention', { queue: 'withdrawals' });
+  await tab.see('The player is self-excluded');
+  assert.doesNotMatch(await tab.main.innerText(), /do not pay/i);
 });
 
 test('month end counts unallocated payments and approvals, and names an unknown segment', async (t) => {

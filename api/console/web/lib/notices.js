@@ -8,7 +8,7 @@ import { plural } from './text.js';
 import { formatTime } from './time.js';
 
 /** @type {Record<string, string | undefined>} A notice's few words in a queue's row. */
-const MARKS = { restricted: 'Restricted: do not pay', write_off: 'Write-off: ask a supervisor', unchecked: 'Not checked' };
+const MARKS = { restricted: 'Restricted', write_off: 'Write-off: ask a supervisor', unchecked: 'Not checked' };
 
 /**
  * @param {Notice} notice
