@@ -47,4 +47,12 @@ test("a player's events are the same as in the whole feed, in the same order", a
     const ids = (events) => events.map(({ id }) => id);
     assert.deepEqual(ids(await eventsOf({ player, limit: random.pick([7, 50, 1000]) })), ids(all.filter((event) => playerOf(event) === player)), player);
   }
+
+  // A cursor of the player's feed has skipped nothing that follows its event in the whole feed.
+  const read = (query) => cluster.ok('auditor', 'GET', `/v1/events?${new URLSearchParams({ limit: 1, ...query })}`);
+  for (let page = await read({ player: 'al' }); page.more && page.events.length > 0; page = await read({ player: 'al', after: page.next })) {
+    const [{ id, type }] = page.events;
+    const { events: [following] } = await read({ after: page.next });
+    assert.equal(following?.id, all[all.findIndex((event) => event.id === id) + 1]?.id, `after ${type}`);
+  }
 });
