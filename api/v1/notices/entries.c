@@ -130,8 +130,9 @@ static bool books_request(const struct facts *f, const struct record *r)
     if (r->type != c->type) {
         return false;
     }
-    if (c->id.len == 0) {
-        return slice_equal(r->original, c->original) &&
+    if (c->id.len ==
+        0) { /* a gateway's partial reversal names the original too, but has its own id */
+        return slice_equal(record_id_stem(r), c->original) &&
                (c->gateway.len == 0 || slice_equal(r->gateway, c->gateway));
     }
     return slice_equal(r->id, c->id) &&

@@ -23,6 +23,20 @@ static int visit(struct step *step, const struct record *r)
     return step_add_record(step, (struct list_item){.state = ITEM_NONE}, seq);
 }
 
+/* 1 if the index has all that has left since from_ms, 0 if it begins later, or -1. */
+static int covers_range(const struct step *step)
+{
+    const uint64_t first = step->state->level_10_seq;
+    struct record last_unindexed;
+
+    if (first <= 1) {
+        return first == 1;
+    }
+    return state_record(step->state, first - 1, &last_unindexed, step->fault) != 0
+               ? -1
+               : last_unindexed.at_ms < step->filter->from_ms;
+}
+
 int list_sent_back(struct step *step)
 {
     struct cursor in = cursor_of(step->filter->cursor.base, step->filter->cursor.len);
@@ -32,8 +46,12 @@ int list_sent_back(struct step *step)
     struct slice key, value;
     struct scan scan;
     struct record r;
-    int rc = 0;
+    int rc = covers_range(step);
 
+    if (rc < 1) {
+        step->verdict = VERDICT_UPGRADE_REQUIRED;
+        return rc;
+    }
     scan_open_part(&scan, &step->state->layers, TABLE_INDEX,
                    (struct slice){start.bytes, INDEX_NAMES_BYTES},
                    (struct slice){start.bytes, INDEX_KEY_BYTES}, LIST_STEP_ROWS + 1);

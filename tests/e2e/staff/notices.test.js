@@ -3,18 +3,22 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 
-import { BUILD, startCluster } from '../support/cluster.js';
+import { DAY_S, fakeClock } from '../support/clock.js';
+import { BUILD, createCluster } from '../support/cluster.js';
 import { moneyOf } from '../support/money.js';
-import { Stripe, payment as cardPayment, refund as cardRefund } from '../support/providers/stripe.js';
+import { Stripe, dispute, partlyWon, payment as cardPayment, refund as cardRefund } from '../support/providers/stripe.js';
 import { run } from '../support/util.js';
 import { balance, correction, hire, outcome, payment, unique } from './desk.js';
 import { addStaff } from './support.js';
 
 const codesOf = ({ body }) => body.notices?.map(({ code }) => code);
 
-async function open(options) {
-  const cluster = await startCluster({ nodes: 1, ...options });
+async function open(options, offsetS) {
+  const cluster = await createCluster({ nodes: 1, ...options });
   after(() => cluster.stop());
+  const clock = offsetS && fakeClock(cluster, offsetS);
+  await cluster.start();
+  await cluster.seed();
   cluster.stopsAtNotices = true;
   const scopes = ['read', 'disputes', 'payments', 'corrections', 'bonuses', 'approve'];
   for (const name of ['anna', 'ben']) cluster.keys[name] = await addStaff(cluster, name, { scopes });
@@ -25,7 +29,7 @@ async function open(options) {
     await money.send('gateway', 'deposits', payment(player, amount, `${player}-deposit`));
     return player;
   }
-  return { cluster, newPlayer, ...money };
+  return { cluster, clock, newPlayer, ...money };
 }
 
 const [now, old] = await Promise.all([open(), open({ level9: true })]);
@@ -149,6 +153,17 @@ test('a write-off since the withdrawal stops its payout, also after the raise', 
   assert.deepEqual(await texts(), expected);
 });
 
+test("at level 9, the gateway's partial reversal does not make staff's reversal a retry", async () => {
+  const { cluster, newPlayer, post, send } = old;
+  const [player, cards] = await Promise.all([newPlayer(), new Stripe(cluster, 'cards').create()]);
+  await cards.deliver(cardPayment('pi_won', player, 100_00));
+  await cards.deliver(dispute('dp_won', 'pi_won', 100_00));
+  await cards.deliver(partlyWon('dp_won', 'pi_won', 100_00, [-100_00, 30_00]));
+  await send('platform', 'corrections', correction(player, '70'));
+  const stopped = await post('anna', 'chargebacks/dp_won/reverse', { gateway: 'cards', player, reason: 'Won' });
+  assert.deepEqual([codesOf(stopped), await balance(cluster, player)], [['by_hand'], 200]);
+});
+
 test('the rows of a payment and a held win name the request that waits', async () => {
   const { cluster, newPlayer, post, read, play } = now;
   const [player, junior, cards] = await Promise.all([newPlayer(), hire(cluster, '0'), new Stripe(cluster, 'cards').create()]);
@@ -229,19 +244,55 @@ test('a view that is too far back to reach stops a correction as unchecked', asy
   await send('anna', 'corrections', { ...request, seen: stopped.body.seen });
 });
 
-test('a refunded payment is found behind more refunds than one step of the list reads', async () => {
-  const { cluster, newPlayer, post, update } = now;
-  const [player, till] = await Promise.all([newPlayer(), new Stripe(cluster, 'till').create()]);
-  await update(player, { frozen: true });
-  await till.deliver(cardPayment('pi_own', player, 500_00));
-  await update(player, { frozen: false });
-  await till.deliver(cardRefund('re_own', 'pi_own', 500_00));
-  for (let n = 0; n < 21; n++) {
-    await Promise.all(Array.from({ length: 100 }, async (_, i) => {
-      await till.deliver(cardPayment(`pi_${n}_${i}`, 'nobody', 1_00));
-      await till.deliver(cardRefund(`re_${n}_${i}`, `pi_${n}_${i}`, 1_00));
-    }));
+test('a refunded payment stops a correction for a week, also across the raise', async () => {
+  const { cluster, clock, newPlayer, send, update } = await open({ level9: true }, -20 * DAY_S);
+  const till = await new Stripe(cluster, 'till').create();
+  till.clockOffsetS = -20 * DAY_S;
+  async function wait(days) {
+    await clock.advance(days * DAY_S);
+    till.clockOffsetS += days * DAY_S;
   }
-  const { notices } = (await post('anna', 'corrections', correction(player, '500'))).body;
-  assert.deepEqual(notices.map(({ code, gateway, id }) => [code, gateway, id]), [['unallocated', 'till', 'pi_own']]);
+  async function sendBack(byStaff) {
+    const player = await newPlayer();
+    await update(player, { frozen: true });
+    await till.deliver(cardPayment(`pi_${player}`, player, 500_00));
+    await update(player, { frozen: false });
+    if (byStaff) await send('ben', `unallocated/pi_${player}/refund`, { gateway: 'till' });
+    else await till.deliver(cardRefund(`re_${player}`, `pi_${player}`, 500_00));
+    return player;
+  }
+  async function assertStopped(players, areStopped) {
+    for (const player of players) {
+      const { notices } = await send('anna', 'corrections', { ...correction(player, '500'), dry_run: true });
+      assert.deepEqual(notices.map(({ code, gateway, id }) => [code, gateway, id]), areStopped ? [['unallocated', 'till', `pi_${player}`]] : []);
+    }
+  }
+  const earlier = [await sendBack(true), await sendBack(false)];
+  await assertStopped(earlier, true);
+  await cluster.ctlOk('cluster', 'upgrade', '--yes', '--without-sessions', 'demo');
+  await assertStopped(earlier, true);
+  await wait(4);
+  const later = [await sendBack(true), await sendBack(false)];
+  await assertStopped([...earlier, ...later], true);
+  await wait(4);
+  await assertStopped(earlier, false);
+  await assertStopped(later, true);
 });
+
+for (const [level, { cluster, newPlayer, post, update }, hundreds] of [[10, now, 21], [9, old, 11]]) {
+  test(`level ${level}: a refunded payment is found behind more refunds than one query reads`, async () => {
+    const [player, till] = await Promise.all([newPlayer(), new Stripe(cluster, 'till').create()]);
+    await update(player, { frozen: true });
+    await till.deliver(cardPayment('pi_own', player, 500_00));
+    await update(player, { frozen: false });
+    await till.deliver(cardRefund('re_own', 'pi_own', 500_00));
+    for (let n = 0; n < hundreds; n++) {
+      await Promise.all(Array.from({ length: 100 }, async (_, i) => {
+        await till.deliver(cardPayment(`pi_${n}_${i}`, 'nobody', 1_00));
+        await till.deliver(cardRefund(`re_${n}_${i}`, `pi_${n}_${i}`, 1_00));
+      }));
+    }
+    const { notices } = (await post('anna', 'corrections', correction(player, '500'))).body;
+    assert.deepEqual(notices.map(({ code, gateway, id }) => [code, gateway, id]), [['unallocated', 'till', 'pi_own']]);
+  });
+}
