@@ -1,20 +1,37 @@
 /* Gives rclone a configuration file in which it can save a renewed token.
  *
  * Remotes that log in by OAuth replace their token about hourly, and some then refuse the old one.
- * The archiver's unit and the chart make /etc/florin read-only, so rclone gets a copy in the
- * archive's directory, which is never uploaded. The operator's file stays the source: once it
- * differs from the version that was copied, it replaces the copy, token and all. */
+ * The archiver's unit and the chart make /etc/florin read-only, so rclone gets a copy under
+ * XDG_STATE_HOME. That is outside the archive's directory, which people copy and hand on. The
+ * operator's file stays the source: once it differs from the version that was copied, it replaces
+ * the copy, token and all. */
 #include <errno.h>
+#include <inttypes.h>
 #include <libgen.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster-config/ctl/archive/archiver.h"
-
-#define COPY_FILE   "rclone.conf"
-#define SOURCE_FILE "rclone.conf.source" /* the version that was copied */
+#include "statemachine/base/crc64.h"
 
 enum { CONFIG_BYTES_MAX = 1 << 20 };
+
+struct copy {
+    char path[ARCHIVE_PATH_MAX];
+    char source[ARCHIVE_PATH_MAX]; /* has the version that was copied */
+};
+
+/* Each configuration has its own copy, because one user may run several archivers. */
+static struct copy copy_of(const char *config, const char *state)
+{
+    const uint64_t name = crc64(0, config, strlen(config));
+    struct copy c;
+
+    archive_path(c.path, "%s/florin-rclone-%016" PRIx64 ".conf", state, name);
+    archive_path(c.source, "%s.source", c.path);
+    return c;
+}
 
 /* Appends the file and a NUL to `text`. */
 static int read_config(const char *path, struct bytes *text, struct fault *fault)
@@ -39,24 +56,22 @@ static int read_config(const char *path, struct bytes *text, struct fault *fault
 
 int archiver_renew_rclone_config(const struct archive_settings *s, struct fault *fault)
 {
-    char copy[ARCHIVE_PATH_MAX], source[ARCHIVE_PATH_MAX];
     struct bytes given = {0}, copied = {0};
     struct fault ignored;
 
     if (s->rclone_config[0] == '\0') {
         return 0;
     }
-    archive_path(copy, "%s/" COPY_FILE, s->dir);
-    archive_path(source, "%s/" SOURCE_FILE, s->dir);
+    const struct copy copy = copy_of(s->rclone_config, s->state_dir);
     int rc = read_config(s->rclone_config, &given, fault);
 
-    if (rc == 0 && (read_config(source, &copied, &ignored) != 0 ||
+    if (rc == 0 && (read_config(copy.source, &copied, &ignored) != 0 ||
                     !slice_equal(slice_of_bytes(&given), slice_of_bytes(&copied)))) {
         const struct slice text = {(const char *)given.base, given.len - 1};
 
-        rc = ctl_replace_file(copy, text, 0600, fault) != 0
+        rc = ctl_replace_file(copy.path, text, 0600, fault) != 0
                  ? -1
-                 : ctl_replace_file(source, text, 0600, fault);
+                 : ctl_replace_file(copy.source, text, 0600, fault);
     }
     bytes_release(&given);
     bytes_release(&copied);
@@ -79,17 +94,30 @@ static bool needs_copy(const char *path)
 void archiver_open_rclone_config(struct archive_settings *s)
 {
     const char *path = getenv("RCLONE_CONFIG");
-    char copy[ARCHIVE_PATH_MAX];
-    struct fault fault;
+    struct fault fault = {"its configuration is read-only, and XDG_STATE_HOME names no directory "
+                          "for a copy"};
 
-    if (path == NULL || strlen(path) >= ARCHIVE_PATH_MAX || !needs_copy(path)) {
+    if (path == NULL || strlen(path) >= ARCHIVE_PATH_MAX) {
+        return;
+    }
+    s->state_dir = getenv("XDG_STATE_HOME");
+    const struct copy copy = copy_of(path, s->state_dir != NULL ? s->state_dir : "");
+
+    if (!needs_copy(path)) {
+        if (s->state_dir != NULL) { /* an earlier version's secrets */
+            unlink(copy.source);
+            unlink(copy.path);
+        }
         return;
     }
     archive_path(s->rclone_config, "%s", path);
-    if (archiver_renew_rclone_config(s, &fault) == 0) {
-        setenv("RCLONE_CONFIG", archive_path(copy, "%s/" COPY_FILE, s->dir), 1);
-    } else {
-        s->rclone_config[0] = '\0';
-        ctl_fail(CTL_OK, "warning: rclone cannot save a renewed token: %s", fault.text);
+    if (s->state_dir != NULL && s->state_dir[0] == '/') {
+        mkdir(s->state_dir, 0700); /* a failure shows in the copy's */
+        if (archiver_renew_rclone_config(s, &fault) == 0) {
+            setenv("RCLONE_CONFIG", copy.path, 1);
+            return;
+        }
     }
+    s->rclone_config[0] = '\0';
+    ctl_fail(CTL_OK, "warning: rclone cannot save a renewed token: %s", fault.text);
 }

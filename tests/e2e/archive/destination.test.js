@@ -53,12 +53,12 @@ test('rclone saves a renewed token although its configuration is read-only, as u
   fs.mkdirSync(cluster.path('etc'));
   const configure = (token) => cluster.write('etc/rclone.conf', `[offsite]\ntype = alias\nremote = /none\ntoken = ${token}\n`);
   // Each upload notes the token that it finds, and renews it.
-  const command = 'sed -n "s/^token = //p" $RCLONE_CONFIG >>tokens && rclone config update offsite token renewed';
+  let command = 'sed -n "s/^token = //p" $RCLONE_CONFIG >>tokens && rclone config update offsite token renewed';
   const firstToken = async () => {
     await bet(cluster, 'ann');
     cluster.write('tokens', '');
     const args = ['-rm', 'sh', '-c', 'mount --bind -o ro etc etc && exec "$@"', 'sh', join(BUILD, 'florinctl'), 'archive', 'renewing'];
-    const env = { ...cluster.env, RCLONE_CONFIG: cluster.path('etc/rclone.conf') };
+    const env = { ...cluster.env, RCLONE_CONFIG: cluster.path('etc/rclone.conf'), XDG_STATE_HOME: cluster.path('state') };
     const { code, stderr } = await run('unshare', [...args, ...uploadBy(cluster, command)], { env, cwd: cluster.dir });
     assert.equal(code, 0, stderr);
     return fs.readFileSync(cluster.path('tokens'), 'utf8').split('\n')[0];
@@ -68,4 +68,9 @@ test('rclone saves a renewed token although its configuration is read-only, as u
   configure('from-the-operator');
   assert.equal(await firstToken(), 'from-the-operator');
   assert.equal(files(cluster.path('renewing'), 'base').length, 1);
+  assert.equal((await run('grep', ['-rl', 'token =', cluster.path('renewing')])).stdout, '', 'a copy of the archive has no secret');
+  cluster.write('etc/rclone.conf', '[offsite]\ntype = alias\nremote = /none\n');
+  command = 'true';
+  await firstToken();
+  assert.deepEqual(fs.readdirSync(cluster.path('state')), []);
 });

@@ -1,7 +1,7 @@
 // florinctl publish with webhooks. tests/publish has the broker, and the faults under load.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { copyFileSync, mkdirSync, readFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, statSync } from 'node:fs';
 import https from 'node:https';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -44,6 +44,13 @@ test('webhooks verify under both secrets, and a second run continues', async () 
   await cluster.addPlayer('bob', '5');
   assert.deepEqual(typesOf(await publish('all')), ['player.created', 'transaction.deposit']);
   assert.deepEqual(players(await publish('crm', '--type', 'player.*')), ['alice', 'bob']);
+});
+
+test('a umask does not narrow the mode of publish.prom', async () => {
+  const args = [join(BUILD, 'florinctl'), 'publish', 'masked', ...HOOK];
+  const { code, stderr } = await run('sh', ['-c', 'umask 077 && exec "$@"', 'sh', ...args], { env: cluster.env, cwd: cluster.dir });
+  assert.equal(code, 0, stderr);
+  assert.equal(statSync(cluster.path('masked/publish.prom')).mode & 0o777, 0o644);
 });
 
 test('--since counts only in a new directory', async () => {

@@ -24,7 +24,7 @@ spec:
           {{- include "florin.container" $ | nindent 10 }}
           command: [florinctl, {{ $command }}, /var/lib/florin/{{ $command }}, --follow, --key-file, /etc/florin/extra/florin.key]
           args: {{ toJson .args }}
-          {{- $env := dict "FLORIN_ENDPOINTS" (include "florin.endpoints" $) "FLORIN_CA" "/etc/florin/extra/florin-ca.crt" "RCLONE_CONFIG" "/etc/florin/extra/rclone.conf" "TMPDIR" "/var/lib/florin" }}
+          {{- $env := dict "FLORIN_ENDPOINTS" (include "florin.endpoints" $) "FLORIN_CA" "/etc/florin/extra/florin-ca.crt" "RCLONE_CONFIG" "/etc/florin/extra/rclone.conf" "TMPDIR" "/var/lib/florin" "XDG_STATE_HOME" "/var/lib/florin/state" }}
           env: {{- list $env $.Values.env .env | include "florin.env" | trim | nindent 12 }}
           resources: {{ .resources | default dict | toJson }}
           volumeMounts: [{name: data, mountPath: /var/lib/florin}, {name: extra, mountPath: /etc/florin/extra}]
