@@ -1,11 +1,15 @@
 /* Keeps two people from getting one name, which the ledger would show as one person.
  *
- * A new key or sign-on needs `same_owner: true` if its principal already has keys, and either
- *   - the new key or an earlier one is a person's: it has staff's rights, or is a sign-on; or
- *   - the principal is cut off: each of its keys is disabled or has expired.
+ * A new key or sign-on needs `same_owner: true` if its principal already has keys, and
+ *   - the new key or the name is a person's. A name is, if it has a sign-on or a key with staff's
+ *     rights, and no later service key; or
+ *   - the principal is cut off: each of its keys is disabled or has expired; or
+ *   - the principal has a last day, and the request says nothing about the expiry.
  * So a program rotates a working key without that field, and so does a service at any time. An
  * operator's or auditor's key does not show whether a person holds it, so `same_owner: false`
  * refuses every name in use. Providers and gateways are created on purpose, and are not checked.
+ *
+ * The last day is the expiry of the newest API key that works, or else of the newest of all.
  *
  * The check precedes the command, so it does not order two operators who add one name at once. On
  * the request's thread. */
@@ -18,13 +22,18 @@
 /* What a further key takes from its owner. Zero without `same_owner: true`. */
 struct key_owner {
     bool is_person;
-    uint64_t expires_at_ms; /* of the newest API key that has not expired; 0: never, or none */
+    uint64_t expires_at_ms; /* the last day; 0: none */
+};
+
+struct new_key {
+    const struct rights *rights;
+    bool has_expiry; /* the request gives one, or clears it */
 };
 
 /* Checks a COMMAND_KEY_CREATE or COMMAND_SSO_LINK against the body's `same_owner`, whose type the
- * caller has checked. `rights` are the new key's, or NULL for a sign-on. Returns 0 and fills
- * in `owner`, or -1 with the problem. */
-int key_owner_check(struct exchange *x, const struct command *c, const struct rights *rights,
+ * caller has checked. `key` is NULL for a sign-on. Returns 0 and fills in `owner`, or -1 with the
+ * problem. */
+int key_owner_check(struct exchange *x, const struct command *c, const struct new_key *key,
                     struct key_owner *owner);
 
 #endif

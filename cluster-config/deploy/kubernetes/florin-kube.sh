@@ -169,7 +169,7 @@ found_shard() {
     # shellcheck disable=SC2046 # one argument for each URL
     if [ "$1" = home ]; then
         add_key "$(field "secret/$release-keys" archive.key '| @base64d')" archiver operator
-        add_key "$(field "secret/$release-keys" publish.key '| @base64d')" publisher platform --scopes read
+        add_key "$(field "secret/$release-keys" publish.key '| @base64d')" publisher platform --service --scopes read
         add_monitor_key
     else
         await "shard $1 to join" ctl shard add "$1" $(urls "$1") --if-missing

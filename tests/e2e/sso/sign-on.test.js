@@ -441,6 +441,13 @@ test('no log has the client secret or a token', async () => {
   }
 });
 
+test('a sign-on does not outlive the last day of its person unnoticed', async () => {
+  const { key } = await home.ok('operator', 'POST', '/v1/keys', { principal: 'temp', role: 'platform', scopes: ['read'], expires_at: '2099-01-01T00:00:00Z' });
+  assert.match((await link('temp')).body.detail, /access ends at 2099-01-01.*identity provider/);
+  await setDisabled({ key }, true);
+  assert.equal((await link('temp')).status, 201);
+});
+
 test('a restore revives no session, also from the log of another shard', async () => {
   const backUp = (shard) => home.ctlOk('backup', `${shard}.backup`, '--shard', shard);
   const kim = await idp.signOn(url, 'kim');

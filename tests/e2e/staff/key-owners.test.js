@@ -4,7 +4,7 @@ import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
 import { waitFor } from '../support/util.js';
-import { correction, euros, outcome } from './desk.js';
+import { correction, euros, nextMillisecond, outcome } from './desk.js';
 
 const cluster = await startCluster({ nodes: 1, config: { http_threads: 16 } });
 after(() => cluster.stop());
@@ -77,6 +77,46 @@ test("a further key keeps the person's last day although a newer key has expired
     { expires_at: new Date(Date.now() + 200).toISOString() })).status === 200);
   await waitFor('the expiry', async () => (await cluster.request(brief.credential, 'GET', '/v1/players/alice')).status === 401);
   assert.equal((await created('ike', { scopes, same_owner: true })).expires_at, lastDay);
+});
+
+const LAST_DAY = '2099-01-01T00:00:00.000Z';
+
+test("an operator's or auditor's further key cannot drop the last day unasked", async () => {
+  for (const role of ['operator', 'auditor']) {
+    await created(`last-${role}`, { role, expires_at: LAST_DAY });
+    assert.equal(outcome(await create(`last-${role}`, { role })), 'name_in_use');
+    assert.equal((await created(`last-${role}`, { role, same_owner: true })).expires_at, LAST_DAY);
+    await created(`last-${role}`, { role, expires_at: '2099-06-01T00:00:00Z' }); // a program's rotation
+  }
+});
+
+test('the last day is that of the working key, or else of the lost one', async () => {
+  const first = await created('lea', { scopes, expires_at: LAST_DAY });
+  await nextMillisecond();
+  const mistake = await created('lea', { scopes, same_owner: true, clear: ['expires_at'] });
+  await cluster.ctlOk('key', 'disable', mistake.key);
+  const second = await created('lea', { scopes, same_owner: true });
+  assert.equal(second.expires_at, LAST_DAY);
+  for (const { key } of [first, second]) await cluster.ctlOk('key', 'disable', key);
+  assert.equal((await created('lea', { scopes, same_owner: true })).expires_at, LAST_DAY);
+});
+
+test('after the last day, a further key needs a new one', async () => {
+  const { key, credential } = await created('max', { scopes });
+  await waitFor('a change of the expiry', async () => (await cluster.request('operator', 'PATCH', `/v1/keys/${key}`,
+    { expires_at: new Date(Date.now() + 200).toISOString() })).status === 200);
+  await waitFor('the expiry', async () => (await cluster.request(credential, 'GET', '/v1/players/alice')).status === 401);
+  const add = ['key', 'add', 'max', 'platform', '--scopes', 'read', '--same-owner'];
+  assert.match((await cluster.ctl(...add)).stderr, /max's access has ended at .*--expires never/);
+  await cluster.ctlOk(...add, '--expires', 'never');
+});
+
+test('a service key makes the name of a scoped program a program’s', async () => {
+  await created('publisher', { scopes });
+  await nextMillisecond();
+  await created('publisher', { scopes, service: true, same_owner: true });
+  await created('publisher', { scopes, service: true });
+  assert.equal(outcome(await create('publisher', { scopes })), 'name_in_use');
 });
 
 test("a person's further key moves nothing alone, even without scopes", async () => {

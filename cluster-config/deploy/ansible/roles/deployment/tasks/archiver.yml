@@ -19,7 +19,7 @@
     register && exit || [ $? = 1 ]
     {{ new_archiver_key }}
     register && exit || [ $? = 1 ]
-    set -- --same-owner # every earlier key of the archiver is disabled
+    set -- --same-owner --expires never # every earlier key of the archiver has ended, or will
     {% endif %}
     register
   args:
