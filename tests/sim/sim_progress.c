@@ -88,16 +88,25 @@ static bool needs_snapshot(const struct world *w, const struct node *n)
     return n->fetching;
 }
 
-static void note_recovering(struct world *w, const struct node *n)
+/* A backlog above this can take half of the bound. Some profiles send one entry a round trip. */
+static uint64_t far_entries(const struct world *w)
 {
     enum { FAR_ENTRIES = 200 };
+    const struct profile *p = &w->profile;
+    const uint64_t round_trips = bound_us(w) / 2 / (2 * p->net_max_us + p->disk_max_us + 1);
+
+    return MIN(MAX(FAR_ENTRIES, p->trailing), round_trips * p->inflight);
+}
+
+static void note_recovering(struct world *w, const struct node *n)
+{
     const unsigned bit = 1u << (n->id - 1);
 
     if (!n->up) {
         return;
     }
     const uint64_t has_index = driver_applicable(replica_driver(n->replica));
-    const bool is_far = has_index + MAX(FAR_ENTRIES, w->profile.trailing) < w->check->n_indexes;
+    const bool is_far = has_index + far_entries(w) < w->check->n_indexes;
 
     if (needs_snapshot(w, n) || is_far) {
         w->progress->recovering |= bit;
