@@ -1,6 +1,6 @@
-/* How fast does one core apply bets? Bets of random players in entries of 1,024, without and with
- * checkpoints on a second thread, as a node makes them; plain ones, and ones that name a round, of
- * which nearly every one is new for its player.
+/* How fast does one core apply bets? Bets in random players' sessions, in entries of 1,024, without
+ * and with checkpoints on a second thread, as a node makes them; plain ones, and ones that name a
+ * round, of which nearly every one is new for its player.
  *
  *   bench_apply [bets] [players] [plain | rounds | count]      (default 1000000 100000)
  *
@@ -106,6 +106,7 @@ static void encode_bet(struct bytes *out, uint64_t number, uint64_t player, bool
     c.amount = (struct decimal){125, 2};
     c.round = slice_of(in_round ? round : NULL);
     c.game = slice_of("book-of-tests");
+    c.session = c.player;
     command_encode(&c, out);
 }
 
@@ -115,6 +116,7 @@ static void prepare(struct fixture *f, unsigned players)
 
     must(fixture_world(f, NULL, 0), &f->fault);
     for (i = 0; i < players; i++) {
+        uint8_t token_hash[SECRET_HASH_BYTES] = {0};
         char name[40], id[48];
         struct command c;
 
@@ -124,6 +126,13 @@ static void prepare(struct fixture *f, unsigned players)
         must(fixture_apply(f, &c), &f->fault);
         c = money(COMMAND_DEPOSIT, "bank", id, name, "EUR", 1000000);
         c.gateway = slice_of("bank");
+        must(fixture_apply(f, &c), &f->fault);
+        store_le32(token_hash, i);
+        c = create(COMMAND_SESSION_OPEN, name);
+        c.player = c.name;
+        c.principal = slice_of("demo");
+        c.token_hash = token_hash;
+        c.ttl_s = 86400;
         must(fixture_apply(f, &c), &f->fault);
     }
     must(fixture_checkpoint(f), &f->fault);
@@ -138,8 +147,8 @@ static __attribute__((noinline)) void apply_group(struct fixture *f, uint64_t ti
     size_t at = 0, expected_at = 0;
     int i, expected = 0;
 
-    bytes_clear(outcomes);
     for (i = 0; i < GROUP; i++) {
+        bytes_clear(outcomes);
         while (expected < GROUP && machine_expect(f->machine, commands->base + expected_at,
                                                   ends[expected] - expected_at)) {
             expected_at = ends[expected++];
@@ -202,6 +211,8 @@ static void run(unsigned bets, unsigned players, bool in_round, bool checkpoints
         }
         wall += now_s() - wall_start;
         cpu += thread_s() - cpu_start;
+        must(outcome_decode(outcomes->base, outcomes->len, &f.outcome, &f.fault), &f.fault);
+        must(f.outcome.verdict != VERDICT_APPLIED, &(struct fault){"a bet was refused"});
     }
     if (c.running) {
         finish(&c, &n_checkpoints);
