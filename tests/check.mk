@@ -7,14 +7,14 @@ CHECK_SEEDS ?= 21..300
 # `make check` uses the product's objects from `make up`, and only the packages of the group `check`.
 # A suite without a timer is "untimed": it only computes, and runs while the timed ones wait.
 CHECK_TIMED   := scenarios unit-check cluster-check
-CHECK_UNTIMED := 'model N=20000' 'laws N=50' sim-guards 'sim SEEDS=1..20'
+CHECK_UNTIMED := interfaces-covered 'model N=20000' 'laws N=50' sim-guards 'sim SEEDS=1..20'
 
 # On a busy machine, count-node cannot tell a costlier bet from the node's timers.
 SLOW_ALONE   := count-node
 # The suites that need no further build come first, and the other builds are made beside them.
 # jepsen-short mostly waits, so it shares a step.
 SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console \
-                flips-check cluster-slow stored-test \
+                flips-check cluster-slow stored-test interfaces-test \
                 after:asan-programs asan-unit failpoints e2e-asan \
                 after:previous-release e2e-long docs-test 'jepsen-short upgrade-test'
 # The last two can use every core, in case they outlast the timed suites.

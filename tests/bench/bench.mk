@@ -2,7 +2,7 @@
 .PHONY: bench bench-state bench-size count count-apply count-node count-renew
 
 BENCHES     := $(call programs,tests/bench/bench_*.c)
-BENCH_PARTS := $(filter-out $(BENCHES:=.o) %/slow_file.o,$(call objects,tests/bench))
+BENCH_PARTS := $(filter-out $(BENCHES:=.o) %/slow_file.o $(BUILD)/tests/bench/interfaces/%,$(call objects,tests/bench))
 
 tests: $(BENCHES)
 

@@ -1,0 +1,31 @@
+// The first load of each page of the console, with the operator's key.
+import { page } from '../case.js';
+
+export default [
+  page('overview', { shows: 'EUR' }),
+  page('players', { shows: 'heavy' }),
+  page('attention', { shows: 'sample' }),
+  page('attention?queue=withdrawals', { shows: 'sample-out' }),
+  page('approvals', { shows: 'agent' }),
+  page('due-diligence?measure=deposits&amount=20&currency=EUR', { shows: 'sample' }),
+  page('payments', { shows: 'sample-in' }),
+  page('reports', { shows: 'EUR' }),
+  page('reconciliation', { shows: 'acme' }),
+  page('month-end', { shows: 'EUR' }),
+  page('providers', { shows: 'studio0' }),
+  page('setup', { shows: 'USD' }),
+  page('cluster', { shows: '127.0.0.1' }),
+  page('staff', { shows: 'boss' }),
+  page('keys', { shows: 'studio0' }),
+  page('audit', { shows: 'Save reconciliation' }),
+  page('search?q=regul', { shows: 'regular' }),
+  page('player?id=heavy', { shows: 'studio' }),
+  page('statement?id=heavy', { shows: 'EUR' }),
+  page('round?id=sample-round&provider=demo&player=sample', { shows: 'sample-bet' }),
+  page('transaction?id=sample-bet&provider=demo&player=sample', { shows: 'sample-round' }),
+  page('unallocated?id=sample-stray&gateway=adyen', { shows: '5.00' }),
+  page('approval?id={approval}', { shows: 'Ticket-7' }),
+  page('person?id=office', { shows: 'sample' }),
+  page('provider?id=studio0', { shows: 'Refused requests' }),
+  page('gateway?id=bank', { shows: 'bank' }),
+];
