@@ -12,7 +12,7 @@ $(CPU_PROBE): tests/bench/interfaces/probe.c | $(BUILD)/.checked
 $(RUSAGE): %: %.o
 	$(call say,LD)$(CC) $(LDFLAGS) $< -o $@
 
-bench-interfaces: $(INTERFACE_PARTS) ## the CPU time of every route, command and console page: SIZE=20000 SEED=1 MIX=play|payments SHARDS=1,2 ONLY=regex
+bench-interfaces: $(INTERFACE_PARTS) ## the CPU time of every route, command and console page: SIZE=20000 SEED=1 MIX=play|payments SHARDS=1,2 ONLY=regex|goals
 	@BUILD=$(BUILD) node tests/bench/interfaces/main.js --size '$(or $(SIZE),20000)' --seed '$(or $(SEED),1)' \
 	    --mix '$(or $(MIX),play)' --shards '$(or $(SHARDS),1,2)' --only '$(ONLY)'
 

@@ -20,6 +20,12 @@ function demand(holds, message) {
   process.exit(2);
 }
 
+/** @param {string} message */
+function fail(message) {
+  console.log(`FAILED: ${message}`);
+  process.exitCode = 1;
+}
+
 const { values: options } = parseArgs({
   options: Object.fromEntries(['size', 'seed', 'mix', 'shards', 'only'].map((name) => [name, { type: 'string' }])),
 });
@@ -31,34 +37,37 @@ const only = new RegExp(options.only ?? '');
 const chosen = CASES.filter((each) => only.test(nameOf(each)) || (each.goal && only.test('goals')));
 demand(chosen.length > 0, 'ONLY matches the name of no case');
 
-/** @type {(cases: import('./case.js').Case[], entries: number, shards: number) => Promise<Map<object, import('./trial.js').Cost>>} */
-async function sweep(cases, entries, shards) {
-  const site = new Site();
-  const costs = new Map();
+/**
+ * Each case runs on both ledgers in turn, so that a change in the machine's load affects both.
+ * @type {(cases: import('./case.js').Case[], shards: number) => Promise<import('./tables.js').Result[]>}
+ */
+async function sweep(cases, shards) {
+  const [small, large] = [new Site(), new Site()];
+  const results = [];
   try {
-    console.error(`bench-interfaces: booking ${entries} entries on ${shards} shard(s)`);
-    await site.start({ entries, seed: Number(options.seed), mix: options.mix }, shards);
-    console.log(`A ledger of ${site.values.entries} entries and ${site.values.players} players.`);
+    for (const [site, entries] of [[small, Number(options.size)], [large, 10 * options.size]]) {
+      console.error(`bench-interfaces: booking ${entries} entries`);
+      await site.start({ entries, seed: Number(options.seed), mix: options.mix }, shards);
+      console.log(`A ledger of ${site.values.entries} entries and ${site.values.players} players.`);
+    }
     for (const [i, each] of cases.entries()) {
-      if (i % 100 === 0) console.error(`bench-interfaces: case ${i + 1} of ${cases.length}`);
-      await measure(site, each).then((cost) => costs.set(each, cost), (error) => {
-        console.log(`FAILED: ${nameOf(each)}: ${error.message}`);
-        process.exitCode = 1;
-      });
+      if (i % 50 === 0) console.error(`bench-interfaces: case ${i + 1} of ${cases.length}`);
+      try {
+        results.push({ each, small: await measure(small, each), large: await measure(large, each) });
+      } catch (error) {
+        fail(`${nameOf(each)}: ${error.message}`);
+      }
     }
   } finally {
-    await site.stop();
+    // The results are worth printing even if a node has ended unasked.
+    await Promise.all([small, large].map((site) => site.stop().catch((error) => fail(error.message))));
   }
-  return costs;
+  return results;
 }
 
 for (const shards of options.shards.split(',').map(Number)) {
-  console.log(`# ${shards} shard(s), MIX=${options.mix} SEED=${options.seed}\n`);
-  const cases = chosen.filter((each) => shards >= (each.shards ?? 1));
-  const small = await sweep(cases, Number(options.size), shards);
-  const large = await sweep(cases, 10 * options.size, shards);
-  const results = cases.filter((each) => small.has(each) && large.has(each))
-    .map((each) => ({ each, small: small.get(each), large: large.get(each) }));
+  console.log(`# SIZE=${options.size} SEED=${options.seed} MIX=${options.mix} SHARDS=${shards}\n`);
+  const results = await sweep(chosen.filter((each) => shards >= (each.shards ?? 1)), shards);
   printCosts(results);
   printGrowing(results);
   printGoals(results);

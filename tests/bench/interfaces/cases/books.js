@@ -11,7 +11,7 @@ const ENTRIES = { items: 'entries', next: ({ next }) => next && `from=${next}` }
 const EVENTS = { items: 'events', next: ({ more, next }) => more && `after=${next}` };
 const VERIFIED = { who: 'operator', once: true, shows: '"verified":true' };
 
-const lastTenth = ({ values: { last, shard } }) => Promise.resolve({ tenth: Math.ceil(0.9 * last[shard]) });
+const lastTenth = async ({ values: { last, shard } }) => ({ tenth: Math.ceil(0.9 * last[shard]) });
 const postgres = async ({ site }) => ({ postgres: (await site.postgres()).url });
 const backup = command('backup @.backup --shard {shard}');
 const archive = command('archive @-archive');
@@ -40,9 +40,10 @@ export default [
   api('GET /v1/events?shard={shard}&limit=1000', { ...everyEntry, note: 'all pages', pages: EVENTS }),
   api('GET /v1/events?shard={shard}&type=player.limit_changed', { note: 'all pages, one match', pages: EVENTS, rows: () => 1 }),
 
-  ...['csv', 'jsonl'].map((format) =>
-    ctl(`export @-{shard}.${format} --format ${format} --shard {shard}`, { ...everyEntry, output: `@-{shard}.${format}`, goal: 'client' })),
-  ctl('export @-{shard}.csv --details --shard {shard}', { ...everyEntry, output: '@-{shard}.csv', goal: 'client' }),
+  alike({ ...everyEntry, plain: true, output: '@-{shard}', goal: 'client' },
+    ctl('export @-{shard} --format csv --shard {shard}', { shows: ',bet,' }),
+    ctl('export @-{shard} --format csv --details --shard {shard}', { shows: [',bet,', 'approval'] }),
+    ctl('export @-{shard} --format jsonl --shard {shard}', { shows: '"type":"bet"' })),
   ctl('export --postgres {postgres} --schema @ --shard {shard}', { ...inPostgres('SELECT count(*) FROM @.entries', ({ entries }) => entries), goal: 'client' }),
   ctl('export --totals --postgres {postgres} --schema @ --shard {shard}',
     { ...inPostgres('SELECT count(*) FROM @.player_labels', ({ players }) => players), goal: 'client' }),

@@ -31,6 +31,7 @@ export default [
 
   api('GET /v1/reports/players?format=csv', { ...everyPlayer, goal: 'players' }),
   api('GET /v1/reports/players?format=xlsx', everyPlayer),
+  ctl('report players', { note: 'as a table', plain: true, shows: 'heavy' }),
   ctl('report players --output @.csv', { ...everyPlayer, plain: true, output: '@.csv' }),
   ctl('report players --output @.xlsx', { ...everyPlayer, plain: true, output: '@.xlsx' }),
   alike({ ...some, goal: 'list' }, api(`GET /v1/reports/thresholds?${THRESHOLD}&format=csv`), api('GET /v1/reports/dormant?days=14&format=csv')),
