@@ -20,9 +20,10 @@ struct item {
     int64_t time_ms;
     struct slice shard; /* the shard of a record; borrowed from the ledger source */
     /* Of a gateway's record: a hash of its id or, for a reversal, of the id that it reverses, so
-     * that a refund and its reversal have the same hash. Of a row that may be a part: a hash of its
-     * cells. */
+     * that a refund and its reversal have the same hash. Of a row that may be a part: a hash that
+     * a copy of that row has too. */
     uint32_t pair_hash;
+    uint32_t owner_hash; /* of such a row: a hash of its player, order and merchant account */
     enum verdict verdict;
     enum item_type type;
     bool no_amount;     /* the row gives no amount; a rollback then takes that of its record */

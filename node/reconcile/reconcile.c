@@ -56,6 +56,9 @@ static int load_statement(struct run *run)
     }
     run->key_has_player =
         s->columns[COLUMN_PLAYER] != CSV_NO_COLUMN && (s->by_round || request->ids_per_player);
+    for (uint64_t i = 0; i < s->table.n_titles; i++) {
+        skipped_add(run, slice_of("(title)"), &(struct item){.no_amount = true});
+    }
     while ((rc = statement_next(s, &item, &run->fault)) == 1) {
         bool skip = item.type == ITEM_SKIP;
 

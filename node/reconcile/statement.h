@@ -24,7 +24,8 @@ struct statement {
     int status_column;    /* of a round */
     int payout_column;    /* has the id of a withdrawal, if the id column has another one */
     int own_id_column;    /* has the id of a refund or chargeback, likewise */
-    int merchant_column;  /* has the merchant account, if the gateway's is known */
+    int merchant_column;  /* Adyen's merchant account */
+    int order_column, capture_column, batch_column; /* tell Adyen's rows of one payment apart */
     bool by_round;
     bool has_round_totals; /* a row is a whole round, with its bet and win */
 
@@ -35,6 +36,8 @@ struct statement {
     int64_t days_from_ms, days_to_ms;
     /* For each type, the rows with a positive amount less those with a negative amount. */
     int64_t sign_votes[ITEM_TYPES];
+    uint64_t n_rows;    /* without totals, counts and notes */
+    struct amounts sum; /* of those rows, as they are written */
     struct csv_unread unread;
     bool has_own_merchant, has_other_merchant; /* by merchant_column */
     bool guessed_zone;                         /* a time had no zone, so it was read in tz */
@@ -86,6 +89,25 @@ static inline bool statement_names_dispute(const struct statement *s, const stru
     return row->type == ITEM_CHARGEBACK && row->own_id[0] != '\0' &&
            statement_has_profile(s, "stripe");
 }
+
+/* Whether the file is a PayPal report, which tags each row in its first column. */
+static inline bool statement_has_tags(const struct statement *s)
+{
+    return slice_is(s->table.header.cells[0], "CH");
+}
+
+/* Reads the current row's amounts as they are written, and does not count them. Returns false if
+ * they are invalid. */
+bool statement_peek_amounts(struct statement *s, struct amounts *out);
+
+/* other_rows.c. Returns 1 and sets skipped_as if the current row is a total, a count or a note, 0
+ * if it must be read, or -1. */
+int statement_skip_other_row(struct statement *s, struct fault *fault);
+/* As csv_options.is_preamble. */
+bool statement_is_preamble(const struct csv_row *header, const struct csv_row *row);
+
+/* parts.c. Says in the item of the current row whether it may be a part of a transaction. */
+void statement_note_part(struct statement *s, struct item *item);
 
 /* unread.c. Replaces *note with a NUL-terminated text that names the unread columns and their
  * remedy. It stays empty if there are none. */

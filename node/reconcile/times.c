@@ -95,6 +95,31 @@ static int to_unix_ms(struct statement *s, struct csv_date date, int64_t *out, s
     return 0;
 }
 
+static int64_t day_as_written(struct csv_date date)
+{
+    return (date.ms + date.offset_ms) / ZONE_DAY_MS;
+}
+
+/* A date beside a whole time, or beside none, is not compared. It counts as unread unless it only
+ * repeats the day of `time`, which may be NULL. */
+static void note_date(struct statement *s, const struct csv_date *time)
+{
+    const int column = s->date_column;
+    struct fault invalid;
+    struct csv_date date;
+
+    for (enum column c = 0; c < COLUMNS; c++) {
+        if (s->columns[c] == column) {
+            return;
+        }
+    }
+    if (csv_text(&s->table, column).len > 0 &&
+        (time == NULL || csv_date(&s->table, column, &date, &invalid) != 0 ||
+         day_as_written(date) != day_as_written(*time))) {
+        csv_unread_add_cell(&s->unread, &s->table, column);
+    }
+}
+
 int statement_read_time(struct statement *s, struct item *item, struct fault *fault)
 {
     struct slice value = csv_text(&s->table, s->columns[COLUMN_TIME]);
@@ -105,6 +130,7 @@ int statement_read_time(struct statement *s, struct item *item, struct fault *fa
     struct csv_date date;
 
     if (value.len == 0) {
+        note_date(s, NULL);
         return 0;
     }
     if (csv_date(&s->table, split ? s->date_column : s->columns[COLUMN_TIME], &date, fault) != 0) {
@@ -113,6 +139,9 @@ int statement_read_time(struct statement *s, struct item *item, struct fault *fa
     if (split && csv_date_set_time(&date, value.base) != 0) {
         return csv_cell_error(&s->table, s->columns[COLUMN_TIME], fault,
                               "is not a time such as 14:30:00");
+    }
+    if (!split) {
+        note_date(s, &date);
     }
     return to_unix_ms(s, date, &item->time_ms, fault);
 }

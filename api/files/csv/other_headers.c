@@ -1,32 +1,25 @@
 /* Finds a second header, or data above the header; other_headers.h has the contract.
  *
- * Two exports that were joined may have different columns or separators. The rows of one would then
- * be skipped as a title, or be read in the wrong columns. So a row is taken for a second header if
- * it has no number, shares a name with the header, and consists mostly of column names.
+ * Rows of data stand above the header if a sheet was sorted together with its header, or if two
+ * exports were joined. Such rows may have any columns, language and separator, so their appearance
+ * proves nothing. A row there is therefore an error, unless it is one piece of text, or the caller
+ * knows it as a part of its format. The option `header_line` skips everything above its line.
  *
- * A header above may share no name, as when it is in another language. So three or more words are
- * a header too, under any separator, if the next row has as many cells and a number among them.
- *
- * Sorting a sheet together with its header leaves data above that header. A row there is taken for
- * data if it has numbers, dates and words in the same columns as the first row below the header.
- *
- * These tests go by appearance. If one errs above the header, the option `header_line` decides. */
+ * A row is taken for a second header if it has no number, shares a name with the header, and
+ * consists mostly of column names. Without any digit, one shared name in a column that is not
+ * ignored is enough. Any other header is left to the caller, as an invalid row. */
 #include "api/files/csv/other_headers.h"
 
 #include <inttypes.h>
 
-#define JOINED                                                                                     \
-    "lines %" PRIu64 " and %" PRIu64 " are different headers, as when files are joined; use each " \
-    "file by itself, or give all the same columns and separator"
-
-enum shape { EMPTY, WORD, NUMBER, DATE };
+static const char digits[] = "0123456789";
 
 bool csv_starts_with_number(const char *text)
 {
     text += *text == '-';
-    size_t digits = strspn(text, "0123456789");
+    const size_t len = strspn(text, digits);
 
-    return digits > 0 && strchr(".,-/:", text[digits]) != NULL;
+    return len > 0 && strchr(".,-/:", text[len]) != NULL;
 }
 
 static bool has_number(const struct slice *cells, int n)
@@ -39,33 +32,42 @@ static bool has_number(const struct slice *cells, int n)
     return false;
 }
 
-static bool is_in_header(const struct csv_table *t, struct slice name)
+/* The header's first column of that name, or CSV_NO_COLUMN. */
+static int column_named(const struct csv_table *t, struct slice name)
 {
     for (int i = 0; i < t->header.n_cells; i++) {
         if (csv_same_name(name, t->header.cells[i])) {
-            return true;
+            return i;
         }
     }
-    return false;
+    return CSV_NO_COLUMN;
 }
 
 /* The cells must be NUL-terminated. */
 static bool are_names(const struct csv_table *t, const struct slice *cells, int n)
 {
     int filled = 0, shared = 0, known = 0;
+    bool has_digit = false, has_read_name = false;
 
     if (has_number(cells, n)) {
         return false;
     }
     for (int i = 0; i < n; i++) {
+        const int column = column_named(t, cells[i]);
+        const bool is_shared = column != CSV_NO_COLUMN;
+
         filled += cells[i].len > 0;
-        shared += is_in_header(t, cells[i]);
+        shared += is_shared;
+        has_read_name |= is_shared && !t->ignored[i] && !t->ignored[column];
+        has_digit |= !is_shared && strpbrk(cells[i].base, digits) != NULL;
     }
     for (int i = 0; shared > 0 && i < n; i++) {
-        known += is_in_header(t, cells[i]) || t->options.is_column(t->options.context, cells[i]);
+        known += column_named(t, cells[i]) != CSV_NO_COLUMN ||
+                 t->options.is_column(t->options.context, cells[i]);
     }
-    /* A lone name may be an id, as that of the player "player". */
-    return filled == 1 ? known == 1 && !t->options.literal_ids : 2 * known > filled || shared >= 3;
+    /* One name may be an id, as that of the player "player". */
+    return (has_read_name && !has_digit && !t->options.literal_ids) ||
+           (filled > 1 && 2 * known > filled) || shared >= 3;
 }
 
 /* Whether a row of one cell is a header that was written with another separator. */
@@ -92,115 +94,155 @@ static bool is_header(const struct csv_table *t, const struct csv_row *row)
            (row->n_cells == 1 && splits_into_names(t, row->cells[0]));
 }
 
-static enum shape shape_at(const struct csv_row *row, int column)
+/* True for "USD 9.50", but not for the date 31.03.2026. */
+static bool has_decimal_point(const char *text)
 {
-    struct csv_date date;
+    while ((text = strpbrk(text, digits)) != NULL) {
+        int parts = 1;
 
-    if (column >= row->n_cells || row->cells[column].len == 0) {
-        return EMPTY;
+        for (text += strspn(text, digits); *text == '.' && strspn(text + 1, digits) > 0; parts++) {
+            text += 1 + strspn(text + 1, digits);
+        }
+        if (parts == 2) {
+            return true;
+        }
     }
-    const char *text = row->cells[column].base;
-
-    if (!csv_starts_with_number(text)) {
-        return WORD;
-    }
-    const bool is_date =
-        strspn(text, "0123456789.,") < strlen(text) || strchr(text, '.') != strrchr(text, '.');
-
-    return is_date && (csv_date_parse(text, CSV_DMY, &date) == 0 ||
-                       csv_date_parse(text, CSV_MDY, &date) == 0)
-               ? DATE
-               : NUMBER;
+    return false;
 }
 
-static bool is_data(const struct csv_table *t, const struct csv_row *row,
-                    const struct csv_row *sample)
+bool csv_is_text_line(const struct csv_row *row)
+{
+    const char *text = row->cells[row->n_cells - 1].base;
+
+    for (int i = 0; i < row->n_cells - 1; i++) {
+        if (row->cells[i].len > 0) {
+            return false;
+        }
+    }
+    return strpbrk(text, CSV_SEPARATORS) == NULL && !has_decimal_point(text);
+}
+
+static bool is_figure(struct slice piece)
+{
+    char text[CSV_NARROW_MAX];
+    struct csv_date date;
+    nanos number;
+
+    snprintf(text, sizeof text, "%.*s", (int)piece.len, piece.base);
+    return csv_number_parse(text, (struct csv_number_style){.decimal_mark = '.'}, &number) == 0 ||
+           csv_date_parse(text, CSV_DMY, &date) == 0 || csv_date_parse(text, CSV_MDY, &date) == 0;
+}
+
+bool csv_has_figure(const struct csv_row *row)
+{
+    for (int i = 0; i < row->n_cells; i++) {
+        const char *text = row->cells[i].base;
+
+        if (has_decimal_point(text)) {
+            return true;
+        }
+        for (size_t len; *text != '\0'; text += len + (text[len] != '\0')) {
+            len = strcspn(text, CSV_SEPARATORS "\"");
+            if (is_figure(slice_trimmed((struct slice){text, len}))) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+bool csv_is_rule(const struct csv_row *row)
+{
+    bool has_dashes = false;
+
+    for (int i = 0; i < row->n_cells; i++) {
+        const struct slice cell = row->cells[i];
+
+        if (strspn(cell.base, "-+=: ") < cell.len) {
+            return false;
+        }
+        has_dashes |= strstr(cell.base, "---") != NULL;
+    }
+    return has_dashes;
+}
+
+/* What a row above the header is. The error names the first row of the latest kind that occurs. */
+enum above {
+    MARKUP,   /* added by the program that wrote the file */
+    TITLE,    /* certainly no data */
+    PREAMBLE, /* likewise, but a header if data follows it */
+    LONE,     /* a line of text, where that could be a row */
+    DATA,
+    HEADER,
+};
+
+static enum above kind_of(const struct csv_table *t, const struct csv_row *row)
 {
     const struct slice first = row->cells[0];
-    int filled = 0, alike = 0, unlike = 0, numbers = 0;
 
-    if (row->n_cells > t->header.n_cells || csv_ends_in_total(first) ||
-        (first.len > 0 && first.base[first.len - 1] == ':')) {
-        return false;
+    if (csv_is_rule(row) || (row->n_cells == 1 && (strncmp(first.base, "```", 3) == 0 ||
+                                                   strncmp(first.base, "sep=", 4) == 0))) {
+        return MARKUP;
     }
-    for (int i = 0; i < sample->n_cells; i++) {
-        const enum shape own = shape_at(row, i), usual = shape_at(sample, i);
+    const bool is_text = csv_is_text_line(row);
 
-        filled += usual != EMPTY;
-        alike += usual != EMPTY && own == usual;
-        unlike += usual != EMPTY && own != EMPTY && own != usual;
-        numbers += usual >= NUMBER && own == usual;
+    if (!is_text && t->options.is_preamble != NULL && t->options.is_preamble(&t->header, row)) {
+        return PREAMBLE;
     }
-    /* One column may differ, because some ids are numbers and others are words. */
-    return alike >= 2 && (numbers > 0 ? 2 * alike > filled && unlike <= 1 : alike == filled);
+    if (is_header(t, row)) {
+        return HEADER;
+    }
+    if (!is_text) {
+        return DATA;
+    }
+    return t->header.n_cells == 1 || t->options.one_cell_is_row || csv_has_figure(row) ? LONE
+                                                                                       : TITLE;
 }
 
-static int refuse_above(uint64_t other, uint64_t header, struct fault *fault)
-{
-    return fault_set(fault,
-                     JOINED ". If all above the second is a title, set header_line "
-                            "(--header-line) to %" PRIu64,
-                     other, header, header);
-}
-
-/* Fails if the rows above the header have the shape of a table under this separator. */
-static int check_unknown_table(const struct csv_table *t, char separator, struct fault *fault)
-{
-    enum { NAMES_MIN = 3 }; /* a title often has two columns, as in "Created,2026-03-31" */
-    struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, separator, fault);
-    struct fault unreadable; /* the separator is then not that of a table */
-    struct csv_row row;
-    uint64_t other = 0;
-    int width = 0, rc = r != NULL ? 0 : -1;
-
-    while (rc == 0 && csv_reader_next(r, &row, &unreadable) == 1 && row.line < t->header.line) {
-        if (!has_number(row.cells, row.n_cells)) {
-            other = row.n_cells >= NAMES_MIN ? row.line : 0;
-            width = row.n_cells;
-        } else if (other != 0 && row.n_cells >= NAMES_MIN && row.n_fields >= width) {
-            rc = refuse_above(other, t->header.line, fault);
-        } else {
-            other = 0;
-        }
-    }
-    csv_reader_close(r);
-    return rc;
-}
-
-int csv_check_above(struct csv_table *t, const struct csv_row *sample, struct fault *fault)
+int csv_check_above(struct csv_table *t, struct fault *fault)
 {
     struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, t->separator, fault);
-    const uint64_t header = t->header.line;
-    uint64_t other = 0;
+    enum above worst = PREAMBLE;
+    uint64_t line = 0, preamble_line = 0;
     struct csv_row row;
-    int rc = r != NULL ? 0 : -1;
+    int rc = r != NULL ? 1 : -1;
 
-    while (rc == 0 && csv_reader_next(r, &row, fault) == 1 && row.line < header) {
-        if (other != 0) {
-            rc = refuse_above(other, header, fault);
-        } else if (t->options.begins_section != NULL &&
-                   t->options.begins_section(t->options.context, &row)) {
+    while (rc == 1 && (rc = csv_reader_next(r, &row, fault)) == 1 && row.line < t->header.line) {
+        if (csv_begins_section(t, &row)) {
             t->header.line = row.line;
             break;
-        } else if (is_header(t, &row)) {
-            other = row.line;
-        } else if (sample != NULL && is_data(t, &row, sample)) {
-            rc = fault_set(fault,
-                           "line %" PRIu64 " looks like data, but is above the header in line "
-                           "%" PRIu64 "; move the header to the top. If all above the header is a "
-                           "title, set header_line (--header-line) to %" PRIu64,
-                           row.line, header, header);
         }
-        t->has_title = true;
+        const enum above kind = kind_of(t, &row);
+
+        if (kind > worst) {
+            worst = kind;
+            line = kind == DATA && preamble_line != 0 ? preamble_line : row.line;
+        }
+        preamble_line = kind == PREAMBLE ? row.line : 0;
+        t->n_titles += kind != MARKUP;
     }
     csv_reader_close(r);
-    for (const char *each = CSV_SEPARATORS; rc == 0 && *each != '\0'; each++) {
-        rc = check_unknown_table(t, *each, fault);
+    if (rc < 0 || line == 0) {
+        return rc < 0 ? -1 : 0;
     }
-    return rc;
+    return fault_set(fault,
+                     "line %" PRIu64 " is above the header in line %" PRIu64 ", and %s; give the "
+                     "file one header, in its first line. To skip the %" PRIu64 " row%s above the "
+                     "header as a title, set header_line (--header-line) to %" PRIu64,
+                     line, t->header.line,
+                     worst == HEADER ? "is another header, as when files are joined"
+                     : worst == DATA ? "could be data, or the header of a joined file"
+                                     : "could be data",
+                     t->n_titles, t->n_titles == 1 ? "" : "s", t->header.line);
 }
 
 int csv_check_below(const struct csv_table *t, struct fault *fault)
 {
-    return is_header(t, &t->row) ? fault_set(fault, JOINED, t->header.line, t->row.line) : 0;
+    return is_header(t, &t->row)
+               ? fault_set(fault,
+                           "lines %" PRIu64 " and %" PRIu64 " are different headers, as when files "
+                           "are joined; use each file by itself, or give all the same columns and "
+                           "separator",
+                           t->header.line, t->row.line)
+               : 0;
 }

@@ -20,17 +20,21 @@ static bool is_open(const struct csv_unread *u, const struct csv_table *t, int c
     return !t->used[column] && !t->ignored[column] && u->lines[column] == 0;
 }
 
-void csv_unread_add_row(struct csv_unread *u, const struct csv_table *t)
+static void add_row(struct csv_unread *u, const struct csv_table *t, int except)
 {
     for (int i = 0; i < t->row.n_cells && i < t->header.n_cells; i++) {
-        if (is_open(u, t, i) && t->row.cells[i].len > 0 &&
-            !(csv_total_label(t) == i && csv_ends_in_total(t->row.cells[i]))) {
+        if (i != except && is_open(u, t, i)) {
             csv_unread_add_cell(u, t, i);
         }
     }
 }
 
-int csv_unread_scan(struct csv_unread *u, struct csv_table *t, struct fault *fault)
+void csv_unread_add_row(struct csv_unread *u, const struct csv_table *t)
+{
+    add_row(u, t, CSV_NO_COLUMN);
+}
+
+int csv_unread_scan(struct csv_unread *u, struct csv_table *t, int required, struct fault *fault)
 {
     bool has_open = false;
     int rc;
@@ -42,7 +46,7 @@ int csv_unread_scan(struct csv_unread *u, struct csv_table *t, struct fault *fau
         return 0;
     }
     while ((rc = csv_table_next(t, fault)) == 1) {
-        csv_unread_add_row(u, t);
+        add_row(u, t, csv_has_own_value(t, required) ? CSV_NO_COLUMN : csv_total_label(t));
     }
     return rc == 0 ? csv_table_rewind(t, fault) : -1;
 }

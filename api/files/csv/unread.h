@@ -17,16 +17,16 @@ struct csv_unread {
     char examples[CSV_COLUMNS_MAX][CSV_EXAMPLE_MAX + 1];
 };
 
-/* Adds the current row's values in columns that are neither used nor ignored. The label of a total
- * is no value. */
+/* Adds the current row's values in columns that are neither used nor ignored. */
 void csv_unread_add_row(struct csv_unread *u, const struct csv_table *t);
 
 /* Adds one cell of the current row, whose value the caller cannot interpret. */
 void csv_unread_add_cell(struct csv_unread *u, const struct csv_table *t, int column);
 
-/* Adds all rows, and rewinds the table. Reads nothing if every column is used or ignored. Returns
- * 0, or -1 with the fault set. */
-int csv_unread_scan(struct csv_unread *u, struct csv_table *t, struct fault *fault);
+/* Adds all rows, and rewinds the table. Reads nothing if every column is used or ignored. Each row
+ * of data fills the column `required`, so in any other row the label of a total is no value.
+ * Returns 0, or -1 with the fault set. */
+int csv_unread_scan(struct csv_unread *u, struct csv_table *t, int required, struct fault *fault);
 
 /* Writes the name by which an option finds the column: its header, or else a position such as
  * "column 3". The name is printable, and can stand between a shell's single quotes. Returns

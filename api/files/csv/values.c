@@ -136,10 +136,9 @@ static unsigned choose_amount(struct csv_table *t, struct slice currency, int sc
     return reading;
 }
 
-int csv_amount(struct csv_table *t, int column, struct slice currency, int scale, nanos *out,
-               struct fault *fault)
+static int read_number(struct csv_table *t, int column, struct slice text, struct slice currency,
+                       int scale, nanos *out, struct fault *fault)
 {
-    struct slice text = csv_text(t, column);
     nanos values[2] = {0, 0};
     unsigned valid =
         strlen(text.base) == text.len ? amount_readings(t, text.base, currency, values) : 0;
@@ -174,12 +173,29 @@ int csv_amount(struct csv_table *t, int column, struct slice currency, int scale
                                   : "is not an amount; expected a number such as 1234.50, with at "
                                     "most 19 digits before the point and 9 after it");
     }
-    if (t->merged[column] && values[reading == SECOND] != 0) {
+    *out = values[reading == SECOND];
+    return 0;
+}
+
+int csv_number(struct csv_table *t, int column, struct slice text, nanos *out, struct fault *fault)
+{
+    return read_number(t, column, text, slice_of(""), NANOS_SCALE, out, fault);
+}
+
+int csv_amount(struct csv_table *t, int column, struct slice currency, int scale, nanos *out,
+               struct fault *fault)
+{
+    nanos value = 0;
+
+    if (read_number(t, column, csv_text(t, column), currency, scale, &value, fault) != 0) {
+        return -1;
+    }
+    if (t->merged[column] && value != 0) {
         return csv_cell_error(
             t, column, fault,
             "is merged over several rows; unmerge it, and give each row its own amount");
     }
-    *out = values[reading == SECOND];
+    *out = value;
     return 0;
 }
 

@@ -149,8 +149,8 @@ static int show(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_game_weight_commands[] = {
     {"game-weights add",
      "ID [FILE] --default PERCENT [--rule GAME=PERCENT]... [--map FIELD=COLUMN]... "
-     "[--ignore COLUMN]... [--unit percent|fraction] [--encoding NAME] [--separator CHAR] "
-     "[--header-line N] [--literal-ids]",
+     "[--ignore COLUMN]... [--unit percent|fraction] [--decimal point|comma] "
+     "[--encoding NAME] [--separator CHAR] [--header-line N] [--literal-ids]",
      1, 2, CTL_OPERATOR, add,
      "Create a set of game weights, which says how much of a stake counts towards wagering and "
      "cannot be changed. GAME is PROVIDER/GAME, or PROVIDER for its other games. FILE holds up to "

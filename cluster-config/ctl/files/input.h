@@ -34,9 +34,10 @@ struct input_advice {
 };
 
 /* Refuses a table that has unread columns (unread.h), after printing a line with the options for
- * each. Also prints which lines were skipped as a title. Call it before reading rows. Returns 0, or
- * -1 with the fault set. */
-int input_check_unread(struct csv_table *t, struct input_advice advice, struct fault *fault);
+ * each. Also prints which lines were skipped as a title. Call it before reading rows. `required` is
+ * as in csv_unread_scan. Returns 0, or -1 with the fault set. */
+int input_check_unread(struct csv_table *t, int required, struct input_advice advice,
+                       struct fault *fault);
 
 /* The options of the command line. They borrow from both arguments. */
 struct csv_options input_options(const struct ctl *ctl, const struct input *in);

@@ -136,15 +136,17 @@ static int show_rates(const struct ctl *ctl, json_t *by_base)
 
 static void name_skipped(json_t *skipped)
 {
-    char codes[256] = "";
+    enum { LINE_BYTES = 400 };
+    char codes[2 * LINE_BYTES] = "";
 
-    for (void *at = json_object_iter(skipped); at != NULL;
-         at = json_object_iter_next(skipped, at)) {
+    for (void *at = json_object_iter(skipped); at != NULL;) {
         snprintf(codes + strlen(codes), sizeof codes - strlen(codes), " %s",
                  json_object_iter_key(at));
-    }
-    if (codes[0] != '\0') {
-        ctl_fail(CTL_OK, "left out, because the ledger has no such currency:%s", codes);
+        at = json_object_iter_next(skipped, at);
+        if (at == NULL || strlen(codes) >= LINE_BYTES) {
+            ctl_fail(CTL_OK, "left out, because the ledger has no such currency:%s", codes);
+            codes[0] = '\0';
+        }
     }
 }
 

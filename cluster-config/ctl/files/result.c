@@ -94,7 +94,8 @@ int result_show(const struct ctl *ctl, const json_t *result)
     show_differences(result);
     ctl_say(ctl, "Period: from %s until %s", ctl_text_or(result, "period_start", "the first entry"),
             ctl_text_or(result, "period_end", is_saved(result) ? "the comparison" : "now"));
-    printf("Rows: %lld read, %lld outside the period, %lld skipped (totals and ignored types)\n\n",
+    printf("Rows: %lld read, %lld outside the period, %lld skipped (titles, totals and ignored "
+           "types)\n\n",
            ctl_number(result, "rows"), ctl_number(result, "outside_period"),
            ctl_number(result, "skipped"));
     if (json_array_size(json_object_get(result, "skipped_categories")) > 0) {

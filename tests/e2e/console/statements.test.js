@@ -95,6 +95,20 @@ test("the issuer's next statement needs no mapping, and has florinctl's period",
   await tab.see(`from ${start} to ${end} UTC`);
 });
 
+test('rows above the header are skipped only with a click, which is not remembered', async () => {
+  const buffer = Buffer.from('Account,4711\nid,currency,amount\nd1,EUR,100.00\n');
+  for (let round = 0; round < 2; round++) {
+    await tab.open('reconciliation');
+    await choose({ name: 'bank.csv', mimeType: 'text/csv', buffer });
+    await tab.see(/Line 1 is above the header in line 2.*set “Header line” to 2/);
+    await tab.look('statement-above');
+    await tab.button('Skip all above line 2').click();
+    await tab.see('ID column');
+    await reconcile();
+    await tab.see('differs from the ledger');
+  }
+});
+
 test('a filter of a long result says what it has not searched', async () => {
   const lines = ['id,currency,amount', ...Array.from({ length: 1001 }, (_, i) => `x${i},EUR,1`)];
   await tab.open('reconciliation');

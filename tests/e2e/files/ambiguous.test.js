@@ -272,6 +272,10 @@ test('weights: percent signs, fractions and rival columns', async () => {
   assert.deepEqual(await rules(file(1, 100)), ['g0=1', 'g1=100']);
   assert.deepEqual(await rules(file('1.00E+02', '1,00E+01', '1.00E+00', '0.00E+00')), ['g0=100', 'g1=10', 'g2=1', 'g3=0']);
   assert.match((await weights(file('1.00E+00', '0.00'))).stderr, /all 0 or 1; set --unit/);
+  for (const thousand of ['1,000', '1.000 %']) assert.match((await weights(file(thousand, 50))).stderr, /line 2.*ambiguous.*--decimal/);
+  assert.deepEqual(await rules(file('1,000', '50,00')), ['g0=1', 'g1=50']);
+  assert.deepEqual(await rules(file('1,000', 50), '--decimal', 'comma'), ['g0=1', 'g1=50']);
+  assert.match((await weights(file('1,000', '50.00'))).stderr, /line 2.*is not a whole percentage/);
   assert.match((await weights(`${file(10, 25)}\nTotal;;35`)).stderr, /line 4.*could be a total/);
   for (const wrong of ['1.25E+01', '1.01E+02', '10 kr', '-5']) assert.match((await weights(file(wrong))).stderr, /is not a whole percentage/);
 

@@ -112,6 +112,34 @@ test('a player whom the platform creates during the import gets nothing of the r
   assert.match(stderr, /did not create 1 of the file's new players/);
 });
 
+test('no row links to a player whom the platform creates during the import', async (t) => {
+  for (const distance of [0, 2100]) {
+    const [late, twin] = [`stranger${distance}`, `twin${distance}`];
+    const { code, stderr } = await importThrough(t, () => site.addPlayer(late, 'home', '20'), ['player,currency,balance,same_person_as,excluded_until',
+      `${late},EUR,5000,,permanent`, ...Array.from({ length: distance }, (_, i) => `filler${i},EUR,0`), `${twin},EUR,7,${late},permanent`]);
+    assert.deepEqual([code, (await home.ok('platform', 'GET', `/v1/players/${late}`)).status], [1, 'active']);
+    assert.match(stderr, distance > 0 ? /rows from line 2002 on were not sent/ : /line 3: already_exists: the row was left out/);
+  }
+});
+
+test('a new player who links to a confirmed player gets the link and the balance', async () => {
+  await site.addPlayer('elder', 's2', '20');
+  const { code, stdout, stderr } = await importPlayers(['player,currency,balance,same_person_as,excluded_until', 'elder,EUR,5,,permanent', 'younger,EUR,7,elder,'], '--existing', 1);
+  assert.equal(code, 0, stderr);
+  assert.deepEqual([JSON.parse(stdout).currencies[0].imported, (await home.ok('platform', 'GET', '/v1/players/younger')).status], ['12.00000', 'self_excluded']);
+});
+
+test('a row does not link to the player of a later row that is rejected', async () => {
+  await home.ctlOk('player', 'add', 'other-brand', '--segment', 'south');
+  for (const existing of [false, true]) {
+    const players = [{ id: `linker-${existing}`, status: 'self_excluded', same_person_as: 'other-brand' }, { id: 'other-brand', segment: existing ? 'north' : undefined }];
+    const { results } = await home.ok('platform', 'POST', '/v1/imports/players', { players, existing });
+    assert.deepEqual(results.map(({ code }) => code), ['already_exists', existing ? 'segment_fixed' : 'already_exists']);
+    const statuses = await Promise.all(players.map(async ({ id }) => (await home.ok('platform', 'GET', `/v1/players/${id}`)).status));
+    assert.deepEqual(statuses, ['self_excluded', 'active']);
+  }
+});
+
 test('an import that lost a response asks to be repeated, and then books each balance once', async (t) => {
   const rows = ['player,currency,balance', 'twice,EUR,7'];
   assert.equal((await importThrough(t, (send) => send(), rows)).code, 1);

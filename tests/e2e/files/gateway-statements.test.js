@@ -272,6 +272,23 @@ test("Adyen's instalments are added up, and a row that is listed twice is not", 
   assert.deepEqual(brief(await compare(file(['Settled', 30, 1], ['Settled', 30, 1]))), ['mismatched pi_1', 'duplicated pi_1']);
 });
 
+test('rows of different players or merchant accounts are not added up, nor is a copy that a spreadsheet has rewritten', async () => {
+  const kinds = async (columns, ...rows) => brief(await compare([`Psp Reference,Type,Gross Currency,Gross Debit (GC),Gross Credit (GC),${columns}`,
+    ...rows.map((row) => `pi_1,${row}`)]));
+  const apart = ['mismatched pi_1', 'duplicated pi_1'];
+  for (const column of ['player', 'Merchant Reference', 'Merchant Account']) {
+    for (const type of ['Settled', 'SettledInstallment']) {
+      assert.deepEqual(await kinds(column, `${type},EUR,,20,al`, `${type},EUR,,40,bo`), apart, column);
+      assert.deepEqual(await kinds(column, `${type},EUR,,20,al`, `${type},EUR,,40,al`), [], column);
+    }
+  }
+  const columns = 'Net Credit (NC),Modification Reference,Batch Number';
+  for (const copy of ['30,29.5,8815000000000001,7', '30,29.5,8.815E+15,7']) {
+    assert.deepEqual(await kinds(columns, 'Settled,EUR,,30.00,29.50,8815000000000001,07', `Settled,EUR,,${copy}`), apart);
+  }
+  assert.deepEqual(await kinds(columns, 'Settled,EUR,,30,29.5,C1,7', 'Settled,EUR,,30,29.5,C2,7'), []);
+});
+
 test('instalments that the ledger lacks are one missing payment, and no duplicate', async () => {
   const { differences } = await compare([ADYEN, SETTLED, ...Array(3).fill('P9,al:9,SettledInstallment,EUR,,20')]);
   assert.deepEqual(differences.map((d) => [d.kind, d.id, d.file_amount]), [['missing_in_ledger', 'P9', '60.00000']]);

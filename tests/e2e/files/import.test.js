@@ -26,7 +26,6 @@ async function imported(lines, ...flags) {
 }
 
 const file = [
-  'Players at go-live',
   'Player ID;Currency;Balance;Status;Until;Daily deposit limit;Email',
   'ann;eur;1.234,50;;;10;ann@example.com',
   'ann;JPY;500',

@@ -72,9 +72,9 @@ for (const [name, lines, flags, expected] of [
     ['--base', 'CZK', '--invert', '--decimal', 'comma', ...map('date=Datum')], ['02 EUR 24.5 CZK', '02 JPY 0.1375 CZK']],
   ['the Czech day', ['02 Mar 2026 #42', 'Country|Currency|Amount|Code|Rate', 'EMU|euro|1|EUR|24.50', 'Japan|yen|100|JPY|13.75'],
     ['--base', 'CZK', '--invert', '--date', '2026-03-02', ...map('currency=Code'), '--ignore', 'Country|Currency'], ['02 EUR 24.5 CZK', '02 JPY 0.1375 CZK']],
-  ['the Swiss National Bank', ['"CubeId";"devkud"', '', '"Date";"D1";"Value"', '"2026-03-02";"EUR1";"0.9350"', '"2026-03-02";"JPY100";"0.5250"'],
+  ['the Swiss National Bank', ['"CubeId";"devkud"', '"PublishingDate";"2026-03-02 14:30"', '', '"Date";"D1";"Value"', '"2026-03-02";"EUR1";"0.9350"', '"2026-03-02";"JPY100";"0.5250"'],
     ['--base', 'CHF', '--invert', ...map('currency=D1', 'rate=Value')], ['02 EUR 0.935 CHF', '02 JPY 0.00525 CHF']],
-  ['the Bank of Canada', ['"SERIES"', '"id","label","description"', '"FXUSDCAD","USD/CAD","US dollar"', '', '"OBSERVATIONS"',
+  ['the Bank of Canada', ['"DESCRIPTION"', '"Averages, published by 16:30 ET"', '', '"SERIES"', '"id","label","description"', '"FXUSDCAD","USD/CAD","US dollar"', '', '"OBSERVATIONS"',
     '"date","FXUSDCAD"', '"2026-03-02","1.3750"'], ['--base', 'CAD', '--invert', ...map('USD=FXUSDCAD')], ['02 USD 1.375 CAD']],
   ['the Bank of England', ['DATE,XUDLUSS', '02 Mar 2026,1.3125'], ['--base', 'GBP', ...map('USD=XUDLUSS')], ['02 GBP 1.3125 USD']],
   ['FRED', ['observation_date,DEXJPUS', '2026-03-02,150.25', '2026-03-03,.'],
@@ -91,8 +91,27 @@ test('each section of days is read, however many days it has', async () => {
   assert.deepEqual(await read(['Currency,2026-03-02,2026-03-03', 'JPY,1.5,2.5', 'Currency,2026-03-17,2026-03-18', 'JPY,3.5,4.5'], '--ignore', '2026-03-03'),
     ['02 EUR 1.5 JPY', '17 EUR 3.5 JPY', '18 EUR 4.5 JPY']);
   await refused([...lines.slice(0, 2), 'Currency\t2026-03-17\tper', lines[3]], /line 4 has '148.5' in column 3/);
-  await refused(['date,USD', '2026-03-02,1.15', 'date,GBP,JPY', '2026-03-02,0.85,170.5'], /lines 1 and 3 are different headers/);
+  await refused(['date,USD', '2026-03-02,1.15', 'date,GBP,JPY', '2026-03-02,0.85,170.5'], /line 1 is above the header in line 3.*header of a joined file/);
   await refused(['date,USD', '2026-03-02,1.15', 'date,GBP', '2026-03-03,0.85'], /lines 1 and 3 are different headers/);
+});
+
+test('no cell that gives the units is passed over', async () => {
+  const sdmx = ['BASE_CUR;QUOTE_CUR;Unit Multiplier;TIME_PERIOD;OBS_VALUE', 'JPY;NOK;Hundreds;2026-03-02;6.5'];
+  await refused(sdmx, /--ignore 'Unit Multiplier'/);
+  await refused(row('unit', 'Hundreds'), /line 2, column unit.*not a number of units/);
+  const labelled = (units) => ['date,currency,rate,units', `2026-03-02,JPY100,0.5,${units}`];
+  await refused(labelled(1000), /line 2.*another number of units/, '--base', 'CHF', '--invert');
+  assert.deepEqual(await read(labelled(100), '--base', 'CHF', '--invert'), ['02 JPY 0.005 CHF']);
+});
+
+test('a cell "currency" makes no header, and the rows of a foreign table are not passed over', async () => {
+  assert.deepEqual(await read(row('kind', 'currency'), '--ignore', 'kind'), ['02 EUR 10.5 SEK']);
+  const table = ['date,currency,rate', '2026-03-02,SEK,10.5'];
+  for (const below of [['Datum,Kurs', '2026-03-03,10.6'], ['Datum,Kurs,Waehrung', '2026-03-03,10.6,SEK'], ['2026-03-03;SEK;10.6']]) {
+    await refused([...table, ...below], /line 3/);
+  }
+  await refused(['Currency,2026-03-02', 'JPY,150.25', 'Waehrung,2026-03-17', 'SEK,10.5'], /line 3/);
+  await refused(['Datum,Kurs', '2026-03-03,10.6', ...table], /line 1 is above the header in line 3/);
 });
 
 test('a file that needs an option names it', async () => {

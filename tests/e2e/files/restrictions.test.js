@@ -75,7 +75,7 @@ test('the file is read as people save it', async () => {
   for (const content of [
     `\ufeffRestriction;Player\r\n${lines((row) => row.join(';'))}\r\n;\r\n`,
     `"restriction","player"\n${lines(([kind, id]) => `"${kind}","${id}"`)}`,
-    encode(`Restrictions of 3 May\n\nUser ID\tRestriction\n${lines(([kind, id]) => `${id}\t ${kind} `)}\nTotal\t3\n`, 'UTF-16'),
+    encode(`\nUser ID\tRestriction\n${lines(([kind, id]) => `${id}\t ${kind} `)}\nTotal\t3\n`, 'UTF-16'),
     encode(`${HEADER}\n${lines((row) => row.join())}\n(3 rows)\n`, 'UTF-8'),
   ]) {
     assert.equal(await counts(file(content), '--strict', '--dry-run'), '1/0 1/0 1/0');

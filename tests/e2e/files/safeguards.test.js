@@ -76,11 +76,34 @@ test('a placeholder locks out no player who has such a rule set already, and lif
 test('a subtotal that names its group is refused wherever it stands', async () => {
   const file = (label) => ['players', `brand,player,currency,balance\nnorth,${label},EUR,30.75\nnorth,a1,EUR,10.25\nnorth,a2,EUR,20.50\nsouth,b1,EUR,12.10\n`, '--map', 'segment=brand'];
   for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total', 'Nord Total :', 'North (Total)', '北\u3000合計',
-    'Total North', 'Total: North', 'Summe\u00a0Nord', 'Grand Total North', 'Subtotal (North)']) {
+    'Total North', 'Total: North', 'Summe\u00a0Nord', 'Grand Total North', 'Subtotal (North)',
+    'Total:North', 'Total-North', 'North/Total', 'TOTAL_EUR', 'Total–North', '合計：北']) {
     await refused(/line 2.*--literal-ids/, ...file(label));
   }
   assert.equal((await accepted(...file('North Total'), '--literal-ids')).currencies[0].total, '73.60000');
   for (const player of ['totalwar99', 'Totally Ann', 'opossum']) assert.equal((await accepted(...file(player))).players, 4);
+});
+
+test("a player whose name has a total's word is never skipped", async () => {
+  for (const row of ['Sum Lee,EUR,20.25,', 'Sum Lee,EUR,,', 'Total Fan,,,', 'sum,EUR,,50']) {
+    await refused(/line 3.*could be a total.*--literal-ids/, 'players', `player,currency,balance,loss_limit_day\na,EUR,20.25,\n${row}\nb,EUR,7.10,\n`);
+  }
+  await refused(/line 2.*not a type/, 'transactions', 'player,type,id,provider,currency,amount\nTotal Fan,,t2,demo,USD,9.50\n');
+  await refused(/--ignore 'market'/, 'transactions', 'market,type,id,player,provider,currency,amount\nTotal,bet,t2,a,demo,USD,9.50\n');
+});
+
+test("a statement's row is skipped only if it can be no transaction", async () => {
+  const rows = async (text, ...flags) => (await accepted('statement', text, ...flags)).rows;
+  assert.equal(await rows('game,id,type,player,currency,amount,time\nTotal Recall,b,bet,,USD,1.50,\n', ...ignoring('game')), 1);
+  assert.equal(await rows('player,id,currency,amount\nTotal Fan,b,,1.50\n', '--currency', 'USD'), 1);
+  assert.deepEqual((await accepted('statement', 'market,id,currency,amount\nTotal,b,USD,1.50\n')).unread_columns, ['market']);
+  const table = 'id,amount,currency,player\nb,1.50,USD,a\nc,2,USD,a\n';
+  for (const row of ['Sum 41,5,USD', ',5,USD', 'abc,2', 'd;5;USD;J Rowe']) await refused(/line 4/, 'statement', `${table}${row}\n`);
+  for (const row of ['Total,9,USD', ',3.50,USD', '2 rows']) assert.equal(await rows(`${table}${row}\n`), 2);
+  await refused(/line 3/, 'statement', 'note,id,type,currency,amount\nx,b,bet,USD,1.50\nx;c;bet;USD;2\n', ...ignoring('note'));
+  await refused(/line 3/, 'statement', 'player,id,currency,amount\na,122,USD,1.50\nann,123');
+  const paypal = 'RH,2024/03/31 10:00:00 -0700,A\nFH,1\nCH,Transaction ID,Currency,Amount\nSB,a,USD,100\nSF,USD,100,0\n';
+  assert.deepEqual((await accepted('statement', paypal)).skipped_categories, [{ category: '(title)', rows: 2 }, { category: '(count)', rows: 1 }]);
 });
 
 test('--last-row total still skips an exact sum whose label ends in a total\'s word', async () => {

@@ -24,7 +24,7 @@ const forms = {
   'CRLF and a byte order mark': `\ufeff${clean.replaceAll('\n', '\r\n')}`,
   'CR line ends': clean.replaceAll('\n', '\r'),
   'UTF-16 with tabs': Buffer.from(`\ufeff${clean.replaceAll(',', '\t')}`, 'utf16le'),
-  'title, empty and total rows': `Report; March, final\n\n${clean},,,,,\nTotal,,,EUR,1235.734,\n,,,,1235.734`,
+  'title, empty and total rows': `Report of 31.03.2026\n\n${clean},,,,,\nTotal,,,EUR,1235.734,\n,,,,1235.734`,
   subtotals: `${clean},bet Total,,,5,\nEUR Total,,,,5,\nSub-total,,,,5,`,
   'other letter case': clean.replace(
     HEADER,
@@ -110,7 +110,7 @@ test('florinctl combines a profile file with flags, and its exit code tells the 
   const args = ['foreign.csv', '--profile', 'a.profile', '--map', 'amount=Betrag'];
   const agreed = await ctl(...args);
   assert.equal(agreed.code, 0, agreed.stderr);
-  assert.match(agreed.stdout, /1 skipped[^]*ledger agree/);
+  assert.match(agreed.stdout, /2 skipped[^]*\(title\) +1[^]*ledger agree/);
   const differed = await ctl(...args, '--amount-scale', 2);
   assert.equal(differed.code, 1);
   assert.match(differed.stdout, /mismatched +3 +2 +b1/);

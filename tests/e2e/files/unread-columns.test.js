@@ -56,32 +56,41 @@ test('a column without a name is mapped by its position', async () => {
   assert.deepEqual(await totals(lines, '--map', 'balance=column 2'), ['5.50']);
 });
 
-test('a title above a repeated header, or a footer, becomes no player', async () => {
+test('a title or a footer becomes no player, and no player is taken for a title', async () => {
   const part = (id) => [`Players of ${id}`, 'player,currency,balance', `${id},USD,5.50`];
-  assert.match((await run([...part('a'), ...part('b')])).stderr, /line 4 could be a player, or a title of the header in line 5/);
-  const footed = [...part('a'), 'Printed on 3 May,,', ''];
-  assert.match((await run(footed)).stderr, /line 4 could be a player, or a footer.*--literal-ids/);
-  assert.deepEqual(await totals(footed, '--literal-ids'), ['5.50']);
+  const titled = ['--header-line', 2];
+  for (const above of ['Players of a', 'Ann Lee,,']) {
+    assert.match((await run([above, ...part('a').slice(1)])).stderr, /line 1 is above the header in line 2.*\(--header-line\) to 2/);
+  }
+  assert.match((await run([...part('a'), ...part('b')], ...titled)).stderr, /line 4 could be a player, or a title of the header in line 5/);
+  for (const footer of [['Printed on 3 May,,'], ['EOF'], ['EOF', 'Confidential']]) {
+    const footed = [...part('a'), ...footer, ''];
+    assert.match((await run(footed, ...titled)).stderr, /line 4 could be a player, or a footer.*--last-row player/);
+    assert.deepEqual(await totals(footed, ...titled, '--last-row', 'player'), ['5.50']);
+  }
+  assert.match((await run(['player,note,email', 'a,x,y', 'Player,Gesperrt,Grund', 'b,ja,x'], '--ignore', 'note|email')).stderr, /lines 1 and 3 are different headers/);
+  for (const markup of ['sep=,', '```csv']) assert.deepEqual(await totals([markup, ...part('a').slice(1)]), ['5.50']);
 });
 
 test('--header-line says that a table above the header is a title', async () => {
   const lines = ['currency,balance', 'USD,12.75', '', 'player,currency,balance', 'a,USD,5.50', 'b,USD,7.25'];
-  assert.match((await run(lines)).stderr, /lines 1 and 4 are different headers.*\(--header-line\) to 4/);
+  assert.match((await run(lines)).stderr, /line 1 is above the header in line 4, and is another header.* 2 rows .*\(--header-line\) to 4/);
   assert.deepEqual(await totals(lines, '--header-line', 4), ['12.75']);
 });
 
-test('a table above the header is no title, even if it shares no name with the header', async () => {
+test('whatever could be data above the header is refused, whatever it looks like', async () => {
   for (const above of [
     ['Saldo,Spieler,Waehrung', '9.50,u0,USD'],
-    ['Spieler;Waehrung;Saldo', 'u0;USD;9,50'],
+    ['Spieler;Saldo', 'u0;9,50'],
     ['Saldo\tSpieler\tWaehrung\tNotiz', '9.50\tu0\tUSD\t'],
+    ['u0,USD,€500.00', 'u1,USD,(500.00)'],
+    ['"u0,USD,500"', '"u1,USD,500"'],
+    ['u0 USD 500.00', 'u1 USD 500.00'],
   ]) {
-    assert.match((await run([...above, 'player,currency,balance', 'a,USD,5.50'], '--dry-run')).stderr, /lines 1 and 3 are different headers/);
+    assert.match((await run([...above, 'player,currency,balance', 'a,USD,5.50'], '--dry-run')).stderr, /line 1 is above the header in line 3/);
     const statement = cluster.write('s.csv', ['March', ...above, 'id,currency,amount', 'b,USD,1.50'].join('\n'));
-    assert.match((await cluster.ctl('reconcile', statement, '--provider', 'demo')).stderr, /lines 2 and 4 are different headers/);
+    assert.match((await cluster.ctl('reconcile', statement, '--provider', 'demo')).stderr, /line 2 is above the header in line 4.*to 4\n/);
   }
-  const title = ['Old wallet, Malta, March', 'Created on,2026-03-31', 'Rows,1'];
-  assert.deepEqual(await totals([...title, 'player,currency,balance', 'a,USD,5.50']), ['5.50']);
 });
 
 test('the rows of a player must not give a label two values', async () => {
@@ -194,6 +203,12 @@ test("a round's status that is not understood counts as unread", async () => {
   const unread = async (status) =>
     (await reconcile(cluster, { provider: 'demo' }, ['round,currency,bet,win,status', `r,USD,1,0,${status}`])).unread_columns;
   assert.deepEqual([await unread('C'), await unread('cancelled')], [undefined, ['status']]);
+});
+
+test('a date beside a whole time counts as unread, unless it repeats that day', async () => {
+  const unread = async (cells) => (await reconcile(cluster, psp, ['id,amount,timestamp,date', `d1,35,${cells}`])).unread_columns;
+  assert.equal(await unread('2026-03-02T00:30:00+01:00,2026-03-02'), undefined);
+  for (const cells of ['2026-03-02 10:00,2026-04-01', ',2026-03-02']) assert.deepEqual(await unread(cells), ['date']);
 });
 
 test('without the header Florin-Differences, florinctl says that the result is unknown', async (t) => {

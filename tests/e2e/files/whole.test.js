@@ -8,7 +8,7 @@ import { startCluster } from '../support/cluster.js';
 import { seededRandom } from '../support/util.js';
 
 const SEED = Number(process.env.SEED ?? 1);
-const N = Number(process.env.N ?? 60);
+const N = Number(process.env.N ?? 90);
 const ROWS_MAX = 70; // beyond the rows in which a header is looked for
 
 const cluster = await startCluster({ nodes: 1 });
@@ -21,17 +21,26 @@ const sum = (rows, column) => rows.reduce((total, row) => total + Number(row[col
 const RESTRICTIONS = ['frozen', 'withdrawals_locked', 'closed'];
 let sets = 0;
 
-/** `row` makes a row, `meaning` says what such rows amount to, and `read` what florinctl made of them. */
+const MONEY = ['#', '$#', '# USD', 'USD #'];
+
+/**
+ * `row` makes a row, `meaning` says what such rows amount to, and `read` what florinctl made of them.
+ * `forms` has a column and the ways to write its numbers, and `name` is a column that takes any text.
+ */
 const READERS = {
   players: {
     command: () => ['import', 'players', '--dry-run'],
     row: (i) => ({ player: `p${i}`, currency: 'USD', balance: `${100 + i}.25`, status: 'blocked' }),
+    forms: ['balance', MONEY],
+    name: 'player',
     meaning: (rows) => [rows.length, sum(rows, 'balance')],
     read: ({ blocked, currencies }) => [blocked, Number(currencies[0].total)],
   },
   transactions: {
     command: () => ['import', 'transactions', '--dry-run'],
     row: (i) => ({ type: 'bet', id: `t${i}`, player: 'known0', provider: 'demo', currency: 'USD', amount: `${100 + i}.25` }),
+    forms: ['amount', MONEY],
+    name: 'id',
     meaning: (rows) => [rows.length, sum(rows, 'amount')],
     read: ({ rows, currencies }) => [rows, Number(currencies[0].total)],
   },
@@ -44,75 +53,114 @@ const READERS = {
   rates: {
     command: () => ['rates', 'import', '--dry-run'],
     row: (i) => ({ date: new Date(Date.UTC(2024, 0, 1 + i)).toISOString().slice(0, 10), currency: 'USD', rate: `${1 + i}.25` }),
+    forms: ['rate', ['#', '$#']],
     meaning: (rows) => rows.map(({ date, rate }) => `${date} ${rate}`),
     read: ({ rates }) => rates.map(({ date, rate }) => `${date} ${rate}`),
   },
   weights: {
     command: () => ['game-weights', 'add', `set-${sets++}`, '--default', 100],
     row: (i) => ({ provider: 'demo', game: `g${i}`, percent: `${2 + i}` }),
+    forms: ['percent', ['#', '#%', '%#']],
+    name: 'game',
     meaning: (rows) => rows.map(({ game, percent }) => `${game} ${percent}`).sort(),
     read: ({ rules }) => rules.map(({ game, percent }) => `${game} ${percent}`).sort(),
   },
   statement: {
     command: () => ['reconcile', '--provider', 'demo'],
     row: (i) => ({ id: `t${i}`, type: 'win', currency: 'USD', amount: `${100 + i}.25` }),
+    forms: ['amount', [...MONEY, '(#)']],
+    name: 'id',
     meaning: (rows) => [rows.length, sum(rows, 'amount')],
     read: ({ rows, currencies }) => [rows, Number(currencies[0].file)],
   },
 };
-
-/** How the second of two joined files differs from the first. */
-const JOINS = {
-  same: (part) => part,
-  capitals: (part) => ({ ...part, spell: (name) => name.toUpperCase() }),
-  wider: (part) => ({ ...part, columns: [...part.columns, 'remark'] }),
-  narrower: (part) => ({ ...part, columns: part.columns.slice(0, -1) }),
-  reversed: (part) => ({ ...part, columns: part.columns.toReversed() }),
-  'other separator': (part) => ({ ...part, separator: part.separator === ';' ? ',' : ';' }),
-  'wider, other separator': (part) => JOINS.wider(JOINS['other separator'](part)),
+READERS['statement without types'] = {
+  ...READERS.statement,
+  row: (i) => ({ id: `t${i}`, player: i % 2 ? 'known0' : '', currency: 'USD', amount: `${100 + i}.25` }),
+  forms: ['amount', MONEY],
 };
 
-/** Returns the file's text and rows, what was done to it, and the texts of which a refusal must have one set. */
+/** How one of two joined files differs from the other. Each of these is drawn independently. */
+const CHANGES = {
+  capitals: (part) => ({ ...part, spell: (name) => name.toUpperCase() }),
+  foreign: (part) => ({ ...part, spell: (name) => `Spalte ${[...name].reverse().join('')}` }),
+  wider: (part) => ({ ...part, columns: [...part.columns, 'remark'] }),
+  narrower: (part) => ({ ...part, columns: part.columns.length > 2 ? part.columns.slice(-2) : part.columns.slice(0, 1) }),
+  reversed: (part) => ({ ...part, columns: part.columns.toReversed() }),
+  'other separator': (part) => ({ ...part, separator: part.separator === ';' ? ',' : ';' }),
+};
+const TITLES = [['Export of March'], ['Old wallet 2026', '']];
+const PREAMBLES = [['Report', 'Created:#2026-03-31'], ['Old wallet; Malta, March'], ['Account#4711#EUR']];
+const FOOTERS = ['EOF', 'Printed on 3 May', 'Total:North', '(9 rows)'];
+const NAMES = ['Total Recall', 'Sum 41', 'order total', 'Brown 7', 'currency'];
+
+const line = (number) => `lines? (\\d+ and )?${number}\\b`;
+
+/**
+ * Returns the file's text and rows, what was done to it, and the texts of which a refusal must have one set.
+ * `headerLine` is set if only a title is above that line.
+ */
 function generate({ int, pick }, reader) {
   const rows = times(pick([2 + int(6), 2 + int(ROWS_MAX - 1)]), reader.row);
-  const first = { columns: Object.keys(rows[0]), separator: pick([',', ';', '\t']), spell: (name) => name };
-  const [done, causes, lines] = [[], [], []];
+  const usual = { columns: Object.keys(rows[0]), separator: pick([',', ';', '\t']), spell: (name) => name };
+  const [done, causes, lines, flags] = [[], [], [], []];
   const does = (name, odds) => int(odds) === 0 && done.push(name);
-  const lineOf = ({ columns, separator }, cell) => columns.map(cell).join(separator);
-  const addRows = (part, some) => some.forEach((row) => lines.push(lineOf(part, (name) => row[name] ?? (name === 'remark' ? 'x' : ''))));
+  const [amount, forms] = reader.forms ?? ['', ['#']];
+  const form = pick(forms);
+  const named = reader.name && does('odd name', 5) && Object.assign(pick(rows), { [reader.name]: pick(NAMES) });
+  const cellOf = (row, name) => (name === amount ? form.replace('#', row[name]) : row[name] ?? (name === 'remark' ? 'x' : ''));
+  const addHeader = ({ columns, separator, spell }, start = '') => lines.push(start + columns.map(spell).join(separator));
+  const addRows = ({ columns, separator }, some) => some.forEach((row) => {
+    lines.push(columns.map((name) => cellOf(row, name)).join(separator));
+    if (row === named) causes.push([line(lines.length), 'could be a total']);
+  });
+  const addColumn = (name) => usual.columns.splice(pick([0, int(usual.columns.length)]), 0, name);
+  const changed = (names) => names.reduce((part, name) => CHANGES[name](part), usual);
 
-  if (does('empty column', 4)) first.columns.splice(int(first.columns.length), 0, 'spare');
-  const hasExtra = does('further column', 5);
+  if (does('empty column', 4)) addColumn('spare');
+  if (does('ignored column', 4)) {
+    addColumn('note');
+    flags.push('--ignore', 'note');
+    for (const row of rows) row.note = pick(['', 'x', ...NAMES]);
+  }
+  const hasExtra = does('further column', 6);
   if (hasExtra) {
-    first.columns.splice(int(first.columns.length), 0, 'extra');
-    pick(rows).extra = pick(['DECLINED', '2031-06-30', '2']);
+    addColumn('extra');
+    pick(rows).extra = pick(['DECLINED', '2031-06-30', '2', 'Total']);
     causes.push(['extra']);
   }
-  if (does('title', 3)) lines.push(...pick([['Export of March'], ['Old wallet', ''], ['Report', `Created:${first.separator}2026-03-31`]]));
-  const above = does('rows above the header', 8) ? 1 + int(Math.min(rows.length - 1, 40)) : 0;
-  if (above > 0) causes.push([`line ${lines.length + 1}\\b`]);
-  addRows(first, rows.slice(0, above));
-  const headerLine = lines.push(lineOf(first, first.spell));
-  const join = above === 0 && int(2) === 0 && pick(Object.keys(JOINS));
-  const split = join ? 1 + int(rows.length - 1) : rows.length;
-  addRows(first, rows.slice(above, split));
-  if (does('empty row', 4)) lines.push(pick(['', first.separator]));
-  if (join) {
-    const second = JOINS[join](first);
-    const secondLine = lines.push(pick(['', '\ufeff']) + lineOf(second, second.spell));
-    addRows(second, rows.slice(split));
-    done.push(`joined: ${join}`);
-    if (!['same', 'capitals'].includes(join)) causes.push([`lines? (\\d+ and )?${headerLine}\\b`, `lines? (\\d+ and )?${secondLine}\\b`]);
+  if (does('title', 4)) lines.push(...pick(TITLES));
+  else if (does('preamble', 8)) lines.push(...pick(PREAMBLES).map((text) => text.replaceAll('#', usual.separator)));
+  const titled = lines.length;
+  const above = does('rows above the header', 6) ? 1 + int(Math.min(rows.length - 1, 40)) : 0;
+  if (above > 0) causes.push([line(done.includes('preamble') ? '\\d+' : titled + 1)]);
+  addRows(changed(above > 0 ? ['wider', 'other separator'].filter((name) => does(`above: ${name}`, 3)) : []), rows.slice(0, above));
+
+  const isJoined = above === 0 && does('joined', 2);
+  const changes = isJoined ? Object.keys(CHANGES).filter((name) => does(`joined: ${name}`, 4)) : [];
+  const parts = [usual, changed(changes)];
+  if (changes.length > 0 && does('changed file first', 2)) parts.reverse();
+  const split = isJoined ? 1 + int(rows.length - 1) : rows.length;
+  const headerLine = addHeader(parts[0]);
+  addRows(parts[0], rows.slice(above, split));
+  if (does('empty row', 4)) lines.push(pick(['', usual.separator]));
+  if (isJoined) {
+    const secondLine = addHeader(parts[1], pick(['', '\ufeff']));
+    addRows(parts[1], rows.slice(split));
+    if (changes.some((name) => name !== 'capitals')) causes.push([line(headerLine), line(secondLine)]);
+    // Without the usual names, nothing marks a row as a header, so that row or the next is refused as a row.
+    if (changes.some((name) => ['foreign', 'narrower'].includes(name))) causes.push([line(`(${secondLine}|${secondLine + 1})`)], ['no column|expected the columns']);
   }
   const end = pick(['\n', '\r\n']);
+  if (does('footer', 8)) causes.push([line(lines.push(pick(FOOTERS) + pick(['', usual.separator])))]);
   let text = pick(['', '\ufeff']) + lines.join(end);
-  if (!join && lines.at(-1).length > 1 && does('cut', 4)) {
-    text = text.slice(0, text.lastIndexOf(first.separator));
-    causes.push([`line ${lines.length}\\b`]);
+  if (!isJoined && !done.includes('footer') && lines.at(-1).length > 1 && does('cut', 4)) {
+    text = text.slice(0, text.lastIndexOf(usual.separator));
+    causes.push([line(lines.length)]);
   } else {
     text += pick(['', end]);
   }
-  return { text, rows, done, causes, hasExtra };
+  return { text, flags, rows, done, causes, hasExtra, headerLine: titled > 0 && above === 0 && headerLine };
 }
 
 const reached = new Set();
@@ -120,15 +168,24 @@ const reached = new Set();
 Object.entries(READERS).forEach(([name, reader], index) => test(`a file is read whole, or the run names what is not (${name})`, async () => {
   const random = seededRandom(SEED * 100 + index);
   for (let n = 0; n < N; n++) {
-    const { text, rows, done, causes, hasExtra } = generate(random, reader);
-    const { code, stdout, stderr } = await cluster.ctl('--json', ...reader.command(), cluster.write('f.csv', text));
+    const { text, flags, rows, done, causes, hasExtra, headerLine } = generate(random, reader);
+    const run = (...more) => cluster.ctl('--json', ...reader.command(), cluster.write('f.csv', text), ...flags, ...more);
+    let outcome = await run();
+    // A line of one cell can be a player. For the other readers, only a preamble can be data.
+    if ((['players', 'restrictions'].includes(name) || done.includes('preamble')) && outcome.stderr.includes(`(--header-line) to ${headerLine}\n`)) {
+      outcome = await run('--header-line', headerLine);
+      done.push('--header-line');
+    }
+    const { code, stdout, stderr } = outcome;
     const context = `SEED=${SEED}, ${done.join(', ')}: exit code ${code}\n${stderr}\n${text}`;
     if (code === 2) {
-      assert.ok(causes.some((texts) => texts.every((each) => new RegExp(each).test(stderr))), context);
+      assert.ok(causes.some((texts) => texts.every((each) => new RegExp(each, 'i').test(stderr))), context);
     } else {
       const result = JSON.parse(stdout);
       assert.deepEqual(reader.read(result), reader.meaning(rows), context);
-      assert.deepEqual(result.unread_columns ?? [], hasExtra ? ['extra'] : [], context);
+      assert.equal(result.players ?? rows.length, rows.length, context);
+      // A footer may stand in the empty column.
+      assert.deepEqual((result.unread_columns ?? []).map((each) => each.toLowerCase()).filter((each) => each !== 'spare' || !done.includes('footer')), hasExtra ? ['extra'] : [], context);
       assert.ok(!done.some((each) => each.includes('wider')), context);
     }
     for (const each of [...done, `${name} ${code === 2 ? 'refused' : 'read'}`]) reached.add(each);
@@ -136,7 +193,8 @@ Object.entries(READERS).forEach(([name, reader], index) => test(`a file is read 
 }));
 
 test('every case has occurred', () => {
-  const cases = ['empty column', 'further column', 'title', 'rows above the header', 'empty row', 'cut',
-    ...Object.keys(JOINS).map((join) => `joined: ${join}`), ...Object.keys(READERS).flatMap((name) => [`${name} read`, `${name} refused`])];
+  const cases = ['empty column', 'ignored column', 'further column', 'odd name', 'title', 'preamble', '--header-line', 'rows above the header',
+    'above: wider', 'above: other separator', 'changed file first', 'empty row', 'footer', 'cut',
+    ...Object.keys(CHANGES).map((change) => `joined: ${change}`), ...Object.keys(READERS).flatMap((name) => [`${name} read`, `${name} refused`])];
   assert.deepEqual(cases.filter((each) => !reached.has(each)), []);
 });

@@ -14,8 +14,8 @@
 
 /** @typedef {{settings: Params, columns: Params}} Layout */
 
-/** These belong to one statement. All other settings describe the issuer's files. */
-const OF_STATEMENT = ['issuer', 'from', 'to'];
+/** These belong to one statement, as only a person can say that its first lines are no data. All other settings describe the issuer's files. */
+const OF_STATEMENT = ['issuer', 'from', 'to', 'header_line'];
 
 /** @param {Job} job */
 const itemOf = (job) => `florin.statement-layout.${job.settings.issuer}`;

@@ -24,3 +24,9 @@ export const inScreenWords = (message) => message
   .replace(/ Join the period's files: see \S+$/, ' Join the period’s files.')
   .replace(/\b(\w+) \(--[^)]*\)/g, (_, parameter) => `“${titleOf(parameter)}”`)
   .replace(/^[a-z]/, (first) => first.toUpperCase());
+
+/**
+ * The line of the header, if the server asks whether the rows above it are a title.
+ * @param {string} message
+ */
+export const offeredHeaderLine = (message) => message.match(/header_line \(--header-line\) to (\d+)/)?.[1];

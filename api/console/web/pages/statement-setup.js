@@ -5,7 +5,7 @@ import { ApiError, request } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
 import { pageSignal, refresh } from '../lib/router.js';
 import { ignoredColumns, isReadable, queryOf, recallLayout } from '../lib/statement-job.js';
-import { inScreenWords, titleOf } from '../lib/statement-words.js';
+import { inScreenWords, offeredHeaderLine, titleOf } from '../lib/statement-words.js';
 import { formatBytes, label, messageOf } from '../lib/text.js';
 import { zones } from '../lib/time.js';
 import { dateInput, field, form, input, labelled, select, valuesOf } from '../ui/form.js';
@@ -163,10 +163,21 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
     if (!message.includes('has no column') && titles.some((title) => inScreenWords(message).includes(title))) options.open = true;
   }
 
-  /** @param {string[]} names */
-  function setIgnored(names) {
-    /** @type {HTMLInputElement} */ (page.elements.namedItem('ignore')).value = names.join('|');
+  /**
+   * @param {string} name
+   * @param {string} value
+   */
+  function setOption(name, value) {
+    /** @type {HTMLInputElement} */ (page.elements.namedItem(name)).value = value;
+    fill(problem);
     update();
+  }
+
+  /** @param {string} message Why the file has no preview. */
+  function refusal(message) {
+    const line = offeredHeaderLine(message);
+    return div('padded', notice('warn', inScreenWords(message),
+      line && button(`Skip all above line ${line}`, () => setOption('header_line', line), 'small')));
   }
 
   /** @returns {Promise<Preview | string>} Or why the file has no preview. */
@@ -186,10 +197,10 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
     job.settings = valuesOf(page);
     fill(columns, load(readPreview, (found) => {
       reveal(typeof found === 'string' ? found : found.error ?? '');
-      if (typeof found === 'string') return div('padded', notice('warn', inScreenWords(found)));
+      if (typeof found === 'string') return refusal(found);
       queueMicrotask(() => [...columns.querySelectorAll('select')]
         .find((control) => control.dataset.field === focused)?.focus());
-      return columnChoices(job, found, setIgnored);
+      return columnChoices(job, found, (names) => setOption('ignore', names.join('|')));
     }));
   }
 

@@ -176,6 +176,37 @@ static bool follows_value(const struct csv_table *t, int column)
     return false;
 }
 
+static bool has_any(const struct player_file *f, int first, int last)
+{
+    for (int field = first; field <= last; field++) {
+        if (field != IMPORT_UNIT && csv_has_own_value(&f->table, f->columns[field])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the row is a total by its label. A label in place of the id may be a player's name. It
+ * counts only if it is a total's word alone, and the row has nothing but sums. Otherwise the row is
+ * read as a player's, and player_check.c refuses it. */
+static bool is_labelled_total(const struct player_file *f, int label, struct slice player)
+{
+    const struct csv_table *t = &f->table;
+    const int column = f->columns[IMPORT_PLAYER];
+
+    if (label == CSV_NO_COLUMN || csv_has_own_value(t, f->columns[IMPORT_STATUS]) ||
+        csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL])) {
+        return false;
+    }
+    if (label != column) {
+        return player.len == 0 || t->merged[column];
+    }
+    return csv_is_total_word(player) && !follows_value(t, column) &&
+           !has_any(f, IMPORT_STATUS, IMPORT_PERSON) &&
+           (has_any(f, IMPORT_BALANCE, IMPORT_BALANCE) ||
+            !has_any(f, IMPORT_DEBT, IMPORT_TYPE - 1));
+}
+
 static int read_total(struct player_file *f, struct player_row *row, struct fault *fault)
 {
     struct csv_table *t = &f->table;
@@ -257,18 +288,13 @@ static int check_labels(const struct player_file *f, struct fault *fault)
 int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault)
 {
     struct csv_table *t = &f->table;
-    int label = csv_total_label(t), column = f->columns[IMPORT_PLAYER];
+    const int label = csv_total_label(t);
 
     *row = (struct player_row){0};
     if (player_file_id(f, IMPORT_PLAYER, &row->player, fault) != 0) {
         return -1;
     }
-    row->is_total = !csv_has_own_value(t, f->columns[IMPORT_STATUS]) &&
-                    !csv_has_own_value(t, f->columns[IMPORT_EXCLUDED_UNTIL]) &&
-                    (label == column ||
-                     (label != CSV_NO_COLUMN && (row->player.len == 0 || t->merged[column])));
-    /* After another value, the label may be a player's id. player_check.c refuses such a row. */
-    row->is_total &= !(label == column && follows_value(t, column));
+    row->is_total = is_labelled_total(f, label, row->player);
     if (!(row->is_total && label == f->columns[IMPORT_CURRENCY]) &&
         player_file_currency(f, &row->currency, fault) != 0) {
         return -1;

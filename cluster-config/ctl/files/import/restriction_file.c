@@ -28,7 +28,7 @@ static bool is_total_row(const struct player_file *f)
     const int label = csv_total_label(&f->table);
     const struct slice restriction = player_file_text(f, IMPORT_TYPE);
 
-    if (label == CSV_NO_COLUMN || !csv_ends_in_total(f->table.row.cells[label])) {
+    if (label == CSV_NO_COLUMN || !csv_is_total_word(f->table.row.cells[label])) {
         return false;
     }
     return label == f->columns[IMPORT_TYPE] || restriction.len == 0 ||

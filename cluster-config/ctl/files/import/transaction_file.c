@@ -197,7 +197,8 @@ static int check_unread(const struct player_file *f, int type, const char *curre
 }
 
 /* Whether the row is a total. A label alone does not decide, because a player or game may be named
- * "Total Eclipse". A row that has an id, and a word as its type, is therefore no total. */
+ * "Total Eclipse". A row with such a label is therefore no total if it has an id, or a word as its
+ * type. With the label "Total" alone, the row is no total if it has both. */
 static bool is_total_row(const struct player_file *f)
 {
     const struct csv_table *t = &f->table;
@@ -207,7 +208,7 @@ static bool is_total_row(const struct player_file *f)
     const bool has_id =
         label != f->columns[IMPORT_ID] && csv_has_own_value(t, f->columns[IMPORT_ID]);
 
-    return label != CSV_NO_COLUMN && !(has_type && has_id);
+    return label != CSV_NO_COLUMN && has_type + has_id <= csv_is_total_word(t->row.cells[label]);
 }
 
 int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
