@@ -7,6 +7,7 @@ import { test } from 'node:test';
 import { assertTotals } from '../e2e/analysis/support.js';
 import { files, verify } from '../e2e/archive/support.js';
 import { startReceiver } from '../e2e/events/publisher.js';
+import { eventsOf, playerOf } from '../e2e/events/pages.js';
 import { assertFails, PATIENT, plan, restoreNode } from '../e2e/restore/support.js';
 import { BUILD } from '../e2e/support/cluster.js';
 import { fakeDisks } from '../e2e/support/disk.js';
@@ -221,6 +222,18 @@ test('a round that a merge has misstated verifies with a warning', async (t) => 
   const { seq } = site.expected.shards.home.ledger.find(({ id }) => id === 'close');
   for (const command of [['verify', '--shard', 'home'], ['ledger', '--verify'], ['verify', site.path('backups/home.backup')]]) {
     assert.match(await site.home.ctlOk(...command), new RegExp(`warning.*ledger record ${seq} ends a round .*\\(2 such`));
+  }
+});
+
+test("a merged player's events are those of the whole feed of the player's shard", async (t) => {
+  const site = await openFixture(t, '0.3.0/merged');
+  await site.start();
+  await site.home.ok('provider', 'POST', '/v1/bets', { id: 'after-the-merge', player: 'twin', currency: 'EUR', amount: '1' });
+  const all = await eventsOf(site.home, { shard: 'home', limit: 1000 });
+  for (const player of ['twin', 'traveller']) {
+    const expected = all.filter((event) => playerOf(event) === player);
+    assert.ok(expected.some(({ data }) => data.adopted), `${player} has entries of the other copy`);
+    for (const limit of [2, 1000]) assert.deepEqual(await eventsOf(site.home, { player, limit }), expected, player);
   }
 });
 

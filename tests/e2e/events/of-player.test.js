@@ -6,22 +6,13 @@ import { Traffic } from '../reports/traffic.js';
 import { fakeClock } from '../support/clock.js';
 import { createCluster } from '../support/cluster.js';
 import { seededRandom } from '../support/util.js';
+import { eventsOf, playerOf } from './pages.js';
 
 const cluster = await createCluster({ nodes: 1 });
 after(() => cluster.stop());
 const clock = fakeClock(cluster);
 const random = seededRandom(process.env.SEED ?? 1);
 const traffic = new Traffic(cluster, random);
-
-const playerOf = ({ data }) => data.player ?? data.operation?.player;
-
-async function eventsOf(query) {
-  const events = [];
-  for (let page = { more: true }; page.more; events.push(...page.events)) {
-    page = await cluster.ok('auditor', 'GET', `/v1/events?${new URLSearchParams({ ...query, ...(page.next && { after: page.next }) })}`);
-  }
-  return events;
-}
 
 test("a player's events are the same as in the whole feed, in the same order", async () => {
   await cluster.start();
@@ -40,12 +31,12 @@ test("a player's events are the same as in the whole feed, in the same order", a
     await traffic.play(80);
     await clock.advance(700);
   }
-  const all = await eventsOf({ limit: 1000 });
+  const all = await eventsOf(cluster, { limit: 1000 });
   const types = new Set(all.filter((event) => playerOf(event) === 'al').map(({ type }) => type));
   assert.ok(['withdrawal.expired', 'approval.requested', 'player.created', 'transaction.win'].every((type) => types.has(type)), [...types].join());
   for (const player of new Set(all.map(playerOf).filter(Boolean))) {
     const ids = (events) => events.map(({ id }) => id);
-    assert.deepEqual(ids(await eventsOf({ player, limit: random.pick([7, 50, 1000]) })), ids(all.filter((event) => playerOf(event) === player)), player);
+    assert.deepEqual(ids(await eventsOf(cluster, { player, limit: random.pick([7, 50, 1000]) })), ids(all.filter((event) => playerOf(event) === player)), player);
   }
 
   // A cursor of the player's feed has skipped nothing that follows its event in the whole feed.
