@@ -103,7 +103,7 @@ static int add_rows(struct import *im, struct sorter *keys)
         } else {
             import_count_row(im);
             write_key(&key, row.player, line, row.restriction, row.segment);
-            rc = sorter_add(keys, &key, &im->fault);
+            rc = sorter_add(keys, &key, &im->fault) != 0 ? -1 : import_name_player(im, row.player);
         }
     }
     bytes_release(&key);
