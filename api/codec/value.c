@@ -9,7 +9,7 @@
 enum {
     BLOCK_MIN = 2 * 1024, /* a bet's tree */
     BLOCK_MAX = 64 * 1024,
-    PAIRS_MAX = 16, /* members of a map that are compared each with each */
+    PAIRS_MAX = 48, /* members of a map that may be compared each with each */
 };
 
 struct value_block {
@@ -125,6 +125,9 @@ static int check_text(struct builder *b, struct slice text)
     }
     while (text.len - i >= 8 && eight_are_plain(at + i)) {
         i += 8;
+    }
+    if (i > 0 && text.len - i < 8 && eight_are_plain(at + text.len - 8)) {
+        return 0;
     }
     while (i < text.len) {
         size_t len = at[i] < 0x80 ? 1 : utf8_length(at + i, text.len - i);
@@ -301,19 +304,32 @@ static bool large_has_twice(const struct value *map)
     return twice;
 }
 
+static bool has_earlier(const struct value *map, const struct value *member)
+{
+    const struct value *v = map->first;
+
+    while (!slice_equal(v->key, member->key)) {
+        v = v->next;
+    }
+    return v != member;
+}
+
+/* A key is compared with the earlier ones only if one of them has the same bit. */
 static bool has_twice(const struct value *map)
 {
-    const struct value *v, *other;
+    uint64_t seen = 0;
 
     if (map->n > PAIRS_MAX) {
         return large_has_twice(map);
     }
-    for (v = map->first; v != NULL; v = v->next) {
-        for (other = v->next; other != NULL; other = other->next) {
-            if (slice_equal(v->key, other->key)) {
-                return true;
-            }
+    for (const struct value *v = map->first; v != NULL; v = v->next) {
+        const uint64_t bit =
+            UINT64_C(1) << (v->key.len == 0 ? 0 : (v->key.len * 11 + (uint8_t)v->key.base[0]) % 64);
+
+        if ((seen & bit) != 0 && has_earlier(map, v)) {
+            return true;
         }
+        seen |= bit;
     }
     return false;
 }

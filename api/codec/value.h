@@ -66,6 +66,11 @@ static inline bool value_is(const struct value *v, enum value_kind kind)
     return v != NULL && v->kind == kind;
 }
 
+static inline bool value_is_true(const struct value *v)
+{
+    return value_is(v, VALUE_BOOL) && v->boolean;
+}
+
 /* A text's bytes; base is NULL for everything else. */
 static inline struct slice value_text(const struct value *v)
 {

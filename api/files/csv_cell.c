@@ -22,19 +22,32 @@ static bool needs_apostrophe(struct slice text)
            (trimmed.len > 0 && is_one_of(trimmed.base[0], "=+-@\r\n"));
 }
 
+static bool needs_quotes(struct slice text)
+{
+    /* Spreadsheets in some locales split on semicolons and tabs. */
+    static const bool is_special[UINT8_MAX + 1] = {
+        [','] = true, [';'] = true, ['\t'] = true, ['"'] = true, ['\r'] = true, ['\n'] = true};
+    bool found = slice_trimmed(text).len != text.len;
+
+    for (size_t i = 0; i < text.len; i++) {
+        found |= is_special[(uint8_t)text.base[i]];
+    }
+    return found;
+}
+
 void csv_cell_append(struct bytes *out, struct slice text)
 {
-    bool quoted = slice_trimmed(text).len != text.len;
+    const bool quoted = needs_quotes(text);
 
-    /* Spreadsheets in some locales split on semicolons and tabs. */
-    for (size_t i = 0; i < text.len && !quoted; i++) {
-        quoted = is_one_of(text.base[i], ",;\t\"\r\n");
-    }
     if (quoted) {
         bytes_append_u8(out, '"');
     }
     if (needs_apostrophe(text)) {
         bytes_append_u8(out, '\'');
+    }
+    if (!quoted) {
+        bytes_append(out, text.base, text.len);
+        return;
     }
     for (size_t i = 0; i < text.len; i++) {
         if (text.base[i] == '"') {
@@ -42,7 +55,5 @@ void csv_cell_append(struct bytes *out, struct slice text)
         }
         bytes_append_u8(out, (uint8_t)text.base[i]);
     }
-    if (quoted) {
-        bytes_append_u8(out, '"');
-    }
+    bytes_append_u8(out, '"');
 }

@@ -28,11 +28,11 @@ statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
 api/                $wallet consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
 api/files/          statemachine/base/
-cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h api/tls/certificate_path.h
+cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h api/codec/value.h api/codec/body.h api/tls/certificate_path.h
 cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 cluster-config/site/ $wallet consensus/os/monotonic.h cluster-config/config/ cluster-config/os/ cluster-config/site/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
-jepsen/             $wallet cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
+jepsen/             $wallet api/codec/body.h cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
 
 mapfile -t tops < <(awk 'NF { print $1 }' <<<"$layers")
 own=$(IFS='|' && echo "${tops[*]}|tests")

@@ -1,18 +1,27 @@
-#define _GNU_SOURCE 1 /* strptime, timegm */
+#define _GNU_SOURCE 1 /* timegm */
 #include "cluster-config/verify/ledger_json.h"
 
-#include <sodium.h>
-#include <stdio.h>
 #include <time.h>
 
+#include "cluster-config/verify/members.h"
 #include "statemachine/types/command_spec.h"
 
-enum { TIME_TEXT_LEN = 24 }; /* 2026-01-02T03:04:05.678Z */
-
 struct reader {
-    const json_t *entry;
+    struct members members;
     struct fault *fault;
 };
+
+static void reader_init(struct reader *in, const struct value *object, struct fault *fault)
+{
+    members_init(&in->members, object);
+    in->fault = fault;
+}
+
+/* NULL if it is absent. */
+static inline const struct value *member(const struct reader *in, const char *field)
+{
+    return members_find(&in->members, field);
+}
 
 static int wrong(const struct reader *in, const char *field, const char *why)
 {
@@ -20,22 +29,23 @@ static int wrong(const struct reader *in, const char *field, const char *why)
 }
 
 /* A member that is a string; absent is an empty slice. */
-static int read_text(const struct reader *in, const char *field, struct slice *out)
+static inline int read_text(const struct reader *in, const char *field, struct slice *out)
 {
-    const json_t *v = json_object_get(in->entry, field);
+    const struct value *v = member(in, field);
 
     *out = (struct slice){NULL, 0};
-    if (v == NULL || json_is_null(v)) {
+    if (v == NULL || v->kind == VALUE_NULL) {
         return 0;
     }
-    if (!json_is_string(v)) {
+    if (v->kind != VALUE_TEXT) {
         return wrong(in, field, "is not a string");
     }
-    *out = (struct slice){json_string_value(v), json_string_length(v)};
+    *out = value_text(v);
     return 0;
 }
 
-static int read_id(const struct reader *in, const char *field, bool needed, struct slice *out)
+static inline int read_id(const struct reader *in, const char *field, bool needed,
+                          struct slice *out)
 {
     if (read_text(in, field, out) != 0) {
         return -1;
@@ -48,16 +58,16 @@ static int read_id(const struct reader *in, const char *field, bool needed, stru
 
 static int read_number(const struct reader *in, const char *field, uint64_t *out)
 {
-    const json_t *v = json_object_get(in->entry, field);
+    const struct value *v = member(in, field);
 
     *out = 0;
-    if (v == NULL || json_is_null(v)) {
+    if (v == NULL || v->kind == VALUE_NULL) {
         return 0;
     }
-    if (!json_is_integer(v) || json_integer_value(v) < 0) {
+    if (v->kind != VALUE_INTEGER || v->integer < 0) {
         return wrong(in, field, "is not a whole number");
     }
-    *out = (uint64_t)json_integer_value(v);
+    *out = (uint64_t)v->integer;
     return 0;
 }
 
@@ -92,30 +102,67 @@ static int read_money(const struct reader *in, const char *field, int *scale, in
     return wide_fits_64(minor) ? 0 : wrong(in, field, "is not an amount");
 }
 
-/* Exactly what the API writes: the text is rendered again and must be the same. */
+/* Exactly what the API writes. timegm would normalize 30 February, so it must change nothing. */
+static bool parse_time(struct slice text, uint64_t *unix_ms)
+{
+    static const char form[] = "0000-00-00T00:00:00.000Z";
+    enum { YEAR, MONTH, DAY, HOUR, MINUTE, SECOND, MS, PARTS };
+    int part[PARTS] = {0}, *at = part;
+
+    if (text.len != sizeof form - 1) {
+        return false;
+    }
+    for (size_t i = 0; i < text.len; i++) {
+        if (form[i] == '0' && text.base[i] >= '0' && text.base[i] <= '9') {
+            *at = *at * 10 + text.base[i] - '0';
+        } else if (text.base[i] == form[i]) {
+            at++;
+        } else {
+            return false;
+        }
+    }
+    const struct tm given = {.tm_year = part[YEAR] - 1900,
+                             .tm_mon = part[MONTH] - 1,
+                             .tm_mday = part[DAY],
+                             .tm_hour = part[HOUR],
+                             .tm_min = part[MINUTE],
+                             .tm_sec = part[SECOND]};
+    struct tm tm = given;
+    const time_t seconds = timegm(&tm);
+
+    *unix_ms = (uint64_t)seconds * 1000 + (uint64_t)part[MS];
+    return seconds >= 0 && tm.tm_mon == given.tm_mon && tm.tm_mday == given.tm_mday &&
+           tm.tm_hour == given.tm_hour && tm.tm_min == given.tm_min && tm.tm_sec == given.tm_sec;
+}
+
 static int read_time(const struct reader *in, const char *field, uint64_t *unix_ms)
 {
-    struct tm tm = {0};
     struct slice text;
-    unsigned ms = 0;
-    char again[TIME_TEXT_LEN + 1];
 
     if (read_text(in, field, &text) != 0) {
         return -1;
     }
-    if (text.len != TIME_TEXT_LEN ||
-        strptime(text.base, "%Y-%m-%dT%H:%M:%S", &tm) != text.base + 19 ||
-        sscanf(text.base + 19, ".%3uZ", &ms) != 1) {
-        return wrong(in, field, "is not a time like 2026-01-02T03:04:05.678Z");
+    return parse_time(text, unix_ms)
+               ? 0
+               : wrong(in, field, "is not a time like 2026-01-02T03:04:05.678Z");
+}
+
+/* sodium_hex2bin would take capitals too, and is slow in order to hide secrets. */
+static bool parse_hash(struct slice text, uint8_t out[HASH_BYTES])
+{
+    /* A digit's value plus 1. */
+    static const uint8_t digits[UINT8_MAX + 1] = {['0'] = 1, 2,  3,          4,  5,  6,  7,  8,
+                                                  9,         10, ['a'] = 11, 12, 13, 14, 15, 16};
+    bool valid = text.len == (size_t)2 * HASH_BYTES;
+
+    for (size_t i = 0; valid && i < HASH_BYTES; i++) {
+        const int high = digits[(uint8_t)text.base[2 * i]] - 1;
+        const int low = digits[(uint8_t)text.base[2 * i + 1]] - 1;
+
+        valid = high >= 0 && low >= 0;
+        out[i] = (uint8_t)(high * 16 + low);
     }
-    time_t seconds = timegm(&tm);
-    size_t len = strftime(again, sizeof again, "%Y-%m-%dT%H:%M:%S", &tm);
-    snprintf(again + len, sizeof again - len, ".%03uZ", ms % 1000);
-    if (seconds < 0 || !slice_is(text, again)) {
-        return wrong(in, field, "is not a time like 2026-01-02T03:04:05.678Z");
-    }
-    *unix_ms = (uint64_t)seconds * 1000 + ms;
-    return 0;
+    return valid;
 }
 
 static int read_hash(const struct reader *in, const char *field, uint8_t out[HASH_BYTES])
@@ -125,11 +172,7 @@ static int read_hash(const struct reader *in, const char *field, uint8_t out[HAS
     if (read_text(in, field, &text) != 0) {
         return -1;
     }
-    if (text.len != (size_t)2 * HASH_BYTES || strspn(text.base, "0123456789abcdef") != text.len ||
-        sodium_hex2bin(out, HASH_BYTES, text.base, text.len, NULL, NULL, NULL) != 0) {
-        return wrong(in, field, "is not 64 lower-case hex digits");
-    }
-    return 0;
+    return parse_hash(text, out) ? 0 : wrong(in, field, "is not 64 lower-case hex digits");
 }
 
 static int read_account(const struct reader *in, const char *field, struct account *out)
@@ -189,16 +232,16 @@ static int read_kind(const struct reader *in, enum win_kind *out)
 
 static int read_postings(const struct reader *in, int scale, struct record *r)
 {
-    const json_t *list = json_object_get(in->entry, "postings");
-    size_t n = json_array_size(list);
+    const struct value *list = member(in, "postings");
 
-    if (!json_is_array(list) || n > POSTINGS_MAX) {
+    if (!value_is(list, VALUE_LIST) || list->n > POSTINGS_MAX) {
         return wrong(in, "postings", "is not a list of at most eight");
     }
-    for (size_t i = 0; i < n; i++) {
-        struct posting *p = &r->postings[i];
-        const struct reader item = {json_array_get(list, i), in->fault};
+    for (const struct value *v = list->first; v != NULL; v = v->next) {
+        struct posting *p = &r->postings[r->n_postings++];
+        struct reader item;
 
+        reader_init(&item, v, in->fault);
         if (read_account(&item, "debit", &p->debit) != 0 ||
             read_account(&item, "credit", &p->credit) != 0 ||
             read_money(&item, "amount", &scale, &p->amount_minor) != 0 ||
@@ -207,7 +250,6 @@ static int read_postings(const struct reader *in, int scale, struct record *r)
             return -1;
         }
     }
-    r->n_postings = (uint8_t)n;
     return 0;
 }
 
@@ -224,17 +266,14 @@ static int read_record_id(const struct reader *in, struct record *r)
 static int read_metadata(const struct reader *in, struct record *r,
                          struct metadata_builder *builder)
 {
-    json_t *pairs = json_object_get(in->entry, "metadata"), *value;
-    const char *key;
+    const struct value *pairs = member(in, "metadata");
 
     builder->len = 0;
-    if (pairs != NULL && !json_is_object(pairs)) {
+    if (pairs != NULL && pairs->kind != VALUE_MAP) {
         return wrong(in, "metadata", "is not an object");
     }
-    json_object_foreach(pairs, key, value)
-    {
-        if (!json_is_string(value) ||
-            metadata_add(builder, slice_of(key), slice_of(json_string_value(value))) != 0) {
+    for (const struct value *v = value_first(pairs); v != NULL; v = v->next) {
+        if (v->kind != VALUE_TEXT || metadata_add(builder, v->key, value_text(v)) != 0) {
             return wrong(in, "metadata", "is too large or holds something other than strings");
         }
     }
@@ -245,10 +284,10 @@ static int read_metadata(const struct reader *in, struct record *r,
 /* The optional fields of version 3, except the debt. */
 static int read_tagged(const struct reader *in, struct record *r)
 {
-    r->held = json_is_true(json_object_get(in->entry, "held"));
-    r->adopted = json_is_true(json_object_get(in->entry, "adopted"));
-    r->imported = json_is_true(json_object_get(in->entry, "imported"));
-    r->reinstates = json_is_true(json_object_get(in->entry, "reinstates"));
+    r->held = value_is_true(member(in, "held"));
+    r->adopted = value_is_true(member(in, "adopted"));
+    r->imported = value_is_true(member(in, "imported"));
+    r->reinstates = value_is_true(member(in, "reinstates"));
     if (read_id(in, "actor", false, &r->actor) != 0 || read_id(in, "key", false, &r->key) != 0 ||
         read_id(in, "category", false, &r->category) != 0 ||
         read_id(in, "spins", false, &r->spins) != 0 ||
@@ -286,12 +325,11 @@ static int read_amounts(const struct reader *in, struct record *r)
     }
     r->scale = (uint8_t)scale;
     r->requested_minor = r->amount_minor;
-    if (json_object_get(in->entry, "requested") != NULL &&
+    if (member(in, "requested") != NULL &&
         read_money(in, "requested", &scale, &r->requested_minor) != 0) {
         return -1;
     }
-    if (json_object_get(in->entry, "debt") != NULL &&
-        read_money(in, "debt", &scale, &r->debt_minor) != 0) {
+    if (member(in, "debt") != NULL && read_money(in, "debt", &scale, &r->debt_minor) != 0) {
         return -1;
     }
     return read_postings(in, scale, r);
@@ -300,22 +338,22 @@ static int read_amounts(const struct reader *in, struct record *r)
 static int read_cap(const struct reader *in, const char *field, int scale, struct decimal *out)
 {
     out->after_point = (uint8_t)scale;
-    return json_object_get(in->entry, field) == NULL ? 0
-                                                     : read_money(in, field, &scale, &out->digits);
+    return member(in, field) == NULL ? 0 : read_money(in, field, &scale, &out->digits);
 }
 
 static bool says(const struct reader *in, const char *field, const char *word)
 {
-    return slice_is(slice_of(json_string_value(json_object_get(in->entry, field))), word);
+    return slice_is(value_text(member(in, field)), word);
 }
 
 static int read_terms(const struct reader *entry, int scale, struct bonus_terms *t)
 {
-    const struct reader in = {json_object_get(entry->entry, "terms"), entry->fault};
-    const struct reader spins = {json_object_get(in.entry, "free_spins"), in.fault};
-    const struct reader deposit = {json_object_get(in.entry, "deposit"), in.fault};
+    struct reader in, spins, deposit;
     uint64_t wagering, expires_s;
 
+    reader_init(&in, member(entry, "terms"), entry->fault);
+    reader_init(&spins, member(&in, "free_spins"), in.fault);
+    reader_init(&deposit, member(&in, "deposit"), in.fault);
     if (read_number(&in, "wagering", &wagering) != 0 ||
         read_number(&in, "expires_s", &expires_s) != 0 ||
         read_cap(&in, "max_bet", scale, &t->max_bet) != 0 ||
@@ -381,13 +419,14 @@ static int read_action(const struct reader *in, struct record *r)
     return r->action == 0 ? 0 : read_hash(in, "action_hash", r->action_hash);
 }
 
-int ledger_record_from_json(const json_t *entry, struct record *r,
+int ledger_record_from_json(const struct value *entry, struct record *r,
                             struct metadata_builder *metadata, struct fault *fault)
 {
-    const struct reader in = {entry, fault};
+    struct reader in;
 
+    reader_init(&in, entry, fault);
     memset(r, 0, sizeof *r);
-    if (!json_is_object(entry)) {
+    if (!value_is(entry, VALUE_MAP)) {
         return fault_set(fault, "the entry is not an object");
     }
     return read_number(&in, "seq", &r->seq) != 0 || read_time(&in, "at", &r->at_ms) != 0 ||
@@ -418,7 +457,7 @@ static bool has_own_hash(const struct action *a)
  * code. A node of 0.3.0 or older sends only the code, so the hash decides among them. */
 static int read_outcome(const struct reader *in, struct action *a)
 {
-    bool numbered = json_object_get(in->entry, "outcome_number") != NULL, found = false;
+    bool numbered = member(in, "outcome_number") != NULL, found = false;
     struct slice text;
     uint64_t number;
 
@@ -470,12 +509,13 @@ static int read_detail(const struct reader *in, struct slice *detail)
     return detail->len <= ACTION_DETAIL_MAX ? 0 : wrong(in, "detail", "is too long");
 }
 
-int ledger_action_from_json(const json_t *entry, struct action *a, struct fault *fault)
+int ledger_action_from_json(const struct value *entry, struct action *a, struct fault *fault)
 {
-    const struct reader in = {entry, fault};
+    struct reader in;
 
+    reader_init(&in, entry, fault);
     *a = (struct action){.number = 0};
-    if (!json_is_object(entry)) {
+    if (!value_is(entry, VALUE_MAP)) {
         return fault_set(fault, "the action is not an object");
     }
     return read_number(&in, "number", &a->number) != 0 || read_time(&in, "at", &a->at_ms) != 0 ||

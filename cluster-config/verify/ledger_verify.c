@@ -1,14 +1,15 @@
-/* The replay keeps its balances in a search tree of glibc's (search.h), by "account currency"; the
- * ids seen are kept as hashes and compared at the end, by sorting: memory stays small. */
-#define _GNU_SOURCE 1 /* tdestroy, twalk_r */
+/* The replay keeps its balances in a hash table of GLib's, by "account currency"; the
+ * ids seen are kept as hashes and compared at the end, by sorting in temporary files. */
 #include "cluster-config/verify/ledger_verify.h"
 
+#include <assert.h>
+#include <glib.h>
 #include <inttypes.h>
-#include <search.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/files/sorter.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/types/misstated.h"
 #include "statemachine/types/money.h"
@@ -25,31 +26,36 @@ struct node {
     char key[];
 };
 
-struct seen_id {
-    uint8_t hash[ID_HASH_BYTES];
-    uint64_t seq;
-};
-
 struct ledger_verifier {
     uint64_t seq, at_ms;
     uint8_t hash[HASH_BYTES];
     uint64_t action; /* the newest that a record holds; 0: none */
     uint8_t action_hash[HASH_BYTES];
-    void *nodes; /* tsearch's root */
+    GHashTable *nodes; /* by their keys */
     size_t n_accounts;
     struct audit_total *totals;
     size_t n_totals;
-    struct bytes seen;    /* struct seen_id, packed */
+    struct sorter *seen;  /* for each record the hash of its id, and its seq; NULL: none yet */
     struct bytes scratch; /* canonical bytes of the record in hand */
     struct misstated misstated;
     struct fault *warning; /* NULL: a misstated record is an error */
 };
 
+/* Players choose their ids, and could easily make many collide under g_str_hash. */
+static guint hash_key(gconstpointer key)
+{
+    static const uint8_t seed[crypto_shorthash_KEYBYTES] = {0};
+    uint8_t hash[crypto_shorthash_BYTES];
+
+    crypto_shorthash(hash, key, strlen(key), seed);
+    return load_le32(hash);
+}
+
 struct ledger_verifier *ledger_verifier_new(void)
 {
     struct ledger_verifier *v = xcalloc(1, sizeof *v);
 
-    bytes_init(&v->seen);
+    v->nodes = g_hash_table_new_full(hash_key, g_str_equal, NULL, free);
     bytes_init(&v->scratch);
     return v;
 }
@@ -57,8 +63,8 @@ struct ledger_verifier *ledger_verifier_new(void)
 void ledger_verifier_free(struct ledger_verifier *v)
 {
     if (v != NULL) {
-        tdestroy(v->nodes, free);
-        bytes_release(&v->seen);
+        g_hash_table_destroy(v->nodes);
+        sorter_close(v->seen);
         bytes_release(&v->scratch);
         free(v->totals);
         free(v);
@@ -100,41 +106,38 @@ static int broken(const struct record *r, struct fault *fault, const char *what)
                      what);
 }
 
-static int compare_nodes(const void *a, const void *b)
+/* NULL if there is none. */
+static struct node *find(const struct ledger_verifier *v, const char *key)
 {
-    return strcmp(((const struct node *)a)->key, ((const struct node *)b)->key);
+    return g_hash_table_lookup(v->nodes, key);
 }
 
 /* The node under `key`, made when it is new. */
 static struct node *node_of(struct ledger_verifier *v, const char *key, bool *made)
 {
-    struct node *fresh = xcalloc(1, sizeof *fresh + strlen(key) + 1);
-    struct node **slot;
+    struct node *n = find(v, key);
 
-    memcpy(fresh->key, key, strlen(key) + 1);
-    slot = xcheck(tsearch(fresh, &v->nodes, compare_nodes));
-    *made = *slot == fresh;
-    if (!*made) {
-        free(fresh);
+    *made = n == NULL;
+    if (*made) {
+        n = xcalloc(1, sizeof *n + strlen(key) + 1);
+        memcpy(n->key, key, strlen(key) + 1);
+        g_hash_table_insert(v->nodes, n->key, n);
     }
-    return *slot;
+    return n;
+}
+
+/* Ends a key of `len` bytes with an id. */
+static void end_key(char key[static NODE_KEY_MAX], size_t len, struct slice id)
+{
+    assert(len + id.len < NODE_KEY_MAX);
+    memcpy(key + len, id.base, id.len);
+    key[len + id.len] = '\0';
 }
 
 static void ids_key(struct slice principal, char key[static NODE_KEY_MAX])
 {
-    snprintf(key, NODE_KEY_MAX, "ids:%.*s", (int)principal.len, principal.base);
-}
-
-/* NULL if there is none. */
-static const struct node *find(const struct ledger_verifier *v, const char *key)
-{
-    struct node *wanted = xcalloc(1, sizeof *wanted + NODE_KEY_MAX);
-    struct node *const *slot;
-
-    snprintf(wanted->key, NODE_KEY_MAX, "%s", key);
-    slot = tfind(wanted, &v->nodes, compare_nodes);
-    free(wanted);
-    return slot == NULL ? NULL : *slot;
+    memcpy(key, "ids:", sizeof "ids:");
+    end_key(key, strlen("ids:"), principal);
 }
 
 /* NULL: nothing was said of it. */
@@ -180,9 +183,10 @@ static size_t total_of(struct ledger_verifier *v, const struct record *r)
 
 static void account_key(struct account a, struct slice currency, char key[static NODE_KEY_MAX])
 {
-    int len = account_format(a, key);
+    const size_t len = (size_t)account_format(a, key);
 
-    snprintf(key + len, NODE_KEY_MAX - (size_t)len, "\t%.*s", (int)currency.len, currency.base);
+    key[len] = '\t';
+    end_key(key, len + 1, currency);
 }
 
 /* The account's node in the record's currency. */
@@ -345,7 +349,7 @@ static int check_money(struct ledger_verifier *v, const struct record *r, struct
     return error == NULL ? 0 : broken(r, fault, error);
 }
 
-static void remember_id(struct ledger_verifier *v, const struct record *r)
+static int remember_id(struct ledger_verifier *v, const struct record *r, struct fault *fault)
 {
     /* A withdrawal ends once, in a namespace of its own: a client may well call a bet "w:confirm".
      * An end that was refused (the gateway's balance has no room) ended nothing, and stands apart.
@@ -354,7 +358,7 @@ static void remember_id(struct ledger_verifier *v, const struct record *r)
     struct slice id = ended ? r->original : r->id;
     const struct node *ids = find_ids(v, r->principal);
     crypto_generichash_state state;
-    struct seen_id seen = {.seq = r->seq};
+    uint8_t hash[ID_HASH_BYTES];
 
     crypto_generichash_init(&state, NULL, 0, ID_HASH_BYTES);
     crypto_generichash_update(&state, (const uint8_t *)r->principal.base, r->principal.len);
@@ -368,8 +372,14 @@ static void remember_id(struct ledger_verifier *v, const struct record *r)
                                                                               : "\3"),
                               1);
     crypto_generichash_update(&state, (const uint8_t *)id.base, id.len);
-    crypto_generichash_final(&state, seen.hash, ID_HASH_BYTES);
-    bytes_append(&v->seen, &seen, sizeof seen);
+    crypto_generichash_final(&state, hash, ID_HASH_BYTES);
+    bytes_clear(&v->scratch);
+    bytes_append(&v->scratch, hash, sizeof hash);
+    sorter_append_number(&v->scratch, r->seq);
+    if (v->seen == NULL && (v->seen = sorter_open(fault)) == NULL) {
+        return -1;
+    }
+    return sorter_add(v->seen, &v->scratch, fault);
 }
 
 bool ledger_verifier_steps_back(const struct ledger_verifier *v, const struct record *r)
@@ -387,7 +397,9 @@ int ledger_verifier_add(struct ledger_verifier *v, const struct record *r, struc
     if (check_place(v, r, fault) != 0 || check_money(v, r, fault) != 0) {
         return -1;
     }
-    remember_id(v, r);
+    if (remember_id(v, r, fault) != 0) {
+        return LEDGER_UNCHECKED;
+    }
     v->seq = r->seq;
     v->at_ms = r->at_ms;
     memcpy(v->hash, r->hash, HASH_BYTES);
@@ -398,32 +410,27 @@ int ledger_verifier_add(struct ledger_verifier *v, const struct record *r, struc
     return 0;
 }
 
-static int compare_seen(const void *a, const void *b)
-{
-    const struct seen_id *x = a;
-    const struct seen_id *y = b;
-    int order = memcmp(x->hash, y->hash, ID_HASH_BYTES);
-
-    return order != 0 ? order : (x->seq > y->seq) - (x->seq < y->seq);
-}
-
 static int check_ids(struct ledger_verifier *v, struct fault *fault)
 {
-    struct seen_id *ids = (struct seen_id *)(void *)v->seen.base;
-    size_t n = v->seen.len / sizeof *ids;
+    uint8_t hash[ID_HASH_BYTES], last_hash[ID_HASH_BYTES];
+    uint64_t last_seq = 0;
+    struct cursor in;
+    int rc = 0;
 
-    if (n > 1) {
-        qsort(ids, n, sizeof *ids, compare_seen);
-    }
-    for (size_t i = 1; i < n; i++) {
-        if (memcmp(ids[i - 1].hash, ids[i].hash, ID_HASH_BYTES) == 0) {
+    while (v->seen != NULL && (rc = sorter_next(v->seen, &in, fault)) == 1) {
+        cursor_copy(&in, hash, sizeof hash);
+        const uint64_t seq = sorter_take_number(&in);
+
+        if (last_seq != 0 && memcmp(last_hash, hash, sizeof hash) == 0) {
             return fault_set(fault,
                              "seq %" PRIu64 ": has the same provider and id as seq %" PRIu64
                              ": decided twice",
-                             ids[i].seq, ids[i - 1].seq);
+                             seq, last_seq);
         }
+        memcpy(last_hash, hash, sizeof hash);
+        last_seq = seq;
     }
-    return 0;
+    return rc == 0 ? 0 : LEDGER_UNCHECKED;
 }
 
 /* Of one currency, by the accounts' kinds. */
@@ -431,13 +438,13 @@ struct sums {
     wide_sum players, providers, gateways, house, debts, bonuses;
 };
 
-static void add_to_sums(const void *place, VISIT which, void *context)
+static void add_to_sums(gpointer key, gpointer node, gpointer context)
 {
-    const struct node *n = *(struct node *const *)place;
+    const struct node *n = node;
     struct sums *sums = context;
 
-    /* Players' links and scopes of ids are kept in the same tree, and hold no money. */
-    if ((which != postorder && which != leaf) || strchr(n->key, '\t') == NULL) {
+    /* Players' links and scopes of ids are kept in the same table, and hold no money. */
+    if (strchr(key, '\t') == NULL) {
         return;
     }
     sums += n->total;
@@ -461,7 +468,7 @@ static int check_sums(struct ledger_verifier *v, struct fault *fault)
     struct sums *all = xcalloc(v->n_totals + 1, sizeof *all);
     int rc = 0;
 
-    twalk_r(v->nodes, add_to_sums, all);
+    g_hash_table_foreach(v->nodes, add_to_sums, all);
     for (size_t i = 0; i < v->n_totals && rc == 0; i++) {
         struct audit_total *t = &v->totals[i];
         const struct sums *s = &all[i];
@@ -482,5 +489,7 @@ static int check_sums(struct ledger_verifier *v, struct fault *fault)
 
 int ledger_verifier_finish(struct ledger_verifier *v, struct fault *fault)
 {
-    return check_ids(v, fault) != 0 ? -1 : check_sums(v, fault);
+    const int rc = check_ids(v, fault);
+
+    return rc != 0 ? rc : check_sums(v, fault);
 }

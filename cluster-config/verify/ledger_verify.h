@@ -8,7 +8,8 @@
  * below zero; the value and the postings of each bonus follow from its records; and per currency
  * all balances add up to zero.
  *
- * What is kept: a balance for each account and currency, and 24 bytes for each record. */
+ * Memory holds a balance for each account and currency, and a tally for each bonus. Each record's
+ * id is hashed, and goes to temporary files (api/files/sorter.h). */
 #ifndef FLORIN_LEDGER_VERIFY_H
 #define FLORIN_LEDGER_VERIFY_H
 
@@ -16,6 +17,10 @@
 #include "statemachine/types/record.h"
 
 struct ledger_verifier;
+
+/* A result beside 0 and -1: the temporary files have failed, which says nothing about the ledger.
+ */
+enum { LEDGER_UNCHECKED = -2 };
 
 /* Ends the process when memory is out, as all of this does: an audit half done is no audit. */
 struct ledger_verifier *ledger_verifier_new(void);
@@ -36,11 +41,11 @@ void ledger_verifier_ids(struct ledger_verifier *v, struct slice principal, enum
 bool ledger_verifier_steps_back(const struct ledger_verifier *v, const struct record *r);
 void ledger_verifier_clock_reset(struct ledger_verifier *v, uint64_t to_ms);
 
-/* The next record. 0, or -1 with the fault "seq N (id ...): what breaks"; after that the verifier
- * must not be fed again. Keeps nothing of *r. */
+/* The next record. 0, or -1 with the fault "seq N (id ...): what breaks", or LEDGER_UNCHECKED.
+ * After a failure the verifier must not be fed again. Keeps nothing of *r. */
 int ledger_verifier_add(struct ledger_verifier *v, const struct record *r, struct fault *fault);
 
-/* The checks over the whole; to be called once, after the last record. */
+/* The checks over the whole; to be called once, after the last record. The same results. */
 int ledger_verifier_finish(struct ledger_verifier *v, struct fault *fault);
 
 uint64_t ledger_verifier_head(const struct ledger_verifier *v, uint8_t hash[HASH_BYTES]);

@@ -1,10 +1,10 @@
 #include "jepsen/history/ledger.h"
 
 #include <inttypes.h>
-#include <jansson.h>
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "api/codec/body.h"
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
 #include "jepsen/history/history.h"
@@ -177,17 +177,17 @@ static void index_all(struct ledger *l)
 
 static int read_entry(struct ledger *l, struct slice line, struct fault *fault)
 {
-    json_error_t why;
-    json_t *entry = json_loadb(line.base, line.len, JSON_REJECT_DUPLICATES, &why);
+    struct problem why;
+    struct tree entry = {0};
     size_t offset = l->sealed.len;
     struct metadata_builder metadata;
     struct record r, again;
     int rc = 0;
 
-    if (entry == NULL) {
-        return fault_set(fault, "not JSON: %s", why.text);
+    if (body_parse_response(line, VALUES_MAX, &entry, &why) != 0) {
+        return fault_set(fault, "not JSON: %s", why.detail);
     }
-    if (ledger_record_from_json(entry, &r, &metadata, fault) != 0) {
+    if (ledger_record_from_json(entry.root, &r, &metadata, fault) != 0) {
         rc = -1;
     } else if (r.seq != l->n + 1) {
         rc = fault_set(fault, "seq %" PRIu64 " where %" PRIu64 " was expected", r.seq, l->n + 1);
@@ -201,7 +201,7 @@ static int read_entry(struct ledger *l, struct slice line, struct fault *fault)
     } else {
         l->sealed.len = offset; /* a record that none of our nodes could have written */
     }
-    json_decref(entry);
+    tree_release(&entry);
     return rc;
 }
 

@@ -10,10 +10,11 @@
 #include <string.h>
 
 #include "cluster-config/verify/ledger_json.h"
+#include "cluster-config/ctl/client/chain.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/lookup.h"
 
-enum { PAGE = 1000, PATH_BYTES = 256 };
+enum { PATH_BYTES = 256 };
 
 /* Where the verification is. */
 struct walk {
@@ -100,23 +101,16 @@ static int check_record(struct walk *walk, const struct record *r, struct fault 
  * can be none. */
 static int check_weave(struct ctl *ctl, struct walk *walk, bool *more, struct fault *fault)
 {
-    char path[PATH_BYTES] = "/v1/ledger?limit=2";
-    struct ctl_reply reply = {0};
-    const json_t *entries;
+    const struct chain_range range = {CHAIN_LEDGER, walk->seq == 0 ? 1 : walk->seq, 2,
+                                      ctl->options.stale};
+    struct chain_page page = {0};
     /* One that is behind, which a stale read may come from, need not have them yet. */
     int missing = ctl->options.stale ? 0 : (walk->seq > 0) + (more == NULL);
     struct metadata_builder metadata;
     struct record r;
-    size_t i;
-    json_t *entry;
-    int rc;
+    int rc = chain_page_read(&page, ctl, range);
 
-    ctl_path_add_number(path, sizeof path, "from", walk->seq == 0 ? 1 : walk->seq);
-    ctl_path_add_consistency(ctl, path, sizeof path);
-    rc = ctl_call(ctl, path, NULL, &reply);
-    entries = json_object_get(reply.body, "entries");
-    json_array_foreach(entries, i, entry)
-    {
+    for (const struct value *entry = page.first; entry != NULL; entry = entry->next) {
         if (rc == CTL_OK && ledger_record_from_json(entry, &r, &metadata, fault) != 0) {
             rc = CTL_REFUSED;
         }
@@ -130,11 +124,11 @@ static int check_weave(struct ctl *ctl, struct walk *walk, bool *more, struct fa
         rc = check_record(walk, &r, fault);
         missing -= r.seq == walk->seq || r.seq == walk->seq + 1;
     }
-    if (rc == CTL_OK && missing > 0) {
+    if ((rc == CTL_OK || (page.is_answered && page.n == 0)) && missing > 0) {
         rc = broken(fault, walk->number, "the ledger records beside it are not shown");
     }
     walk->pages++;
-    ctl_reply_release(&reply);
+    chain_page_release(&page);
     return rc;
 }
 
@@ -174,15 +168,12 @@ static int check_action(struct ctl *ctl, struct walk *walk, const struct action 
     return CTL_OK;
 }
 
-static int page_verify(struct ctl *ctl, struct walk *walk, const json_t *actions,
+static int page_verify(struct ctl *ctl, struct walk *walk, const struct chain_page *page,
                        struct fault *fault)
 {
     int rc = CTL_OK;
-    json_t *entry;
-    size_t i;
 
-    json_array_foreach(actions, i, entry)
-    {
+    for (const struct value *entry = page->first; entry != NULL; entry = entry->next) {
         struct action a;
 
         if (rc == CTL_OK && ledger_action_from_json(entry, &a, fault) != 0) {
@@ -200,14 +191,12 @@ static int page_verify(struct ctl *ctl, struct walk *walk, const json_t *actions
 /* Verifies the actions after the walk's last one. */
 static int walk_on(struct ctl *ctl, struct walk *walk, struct fault *fault)
 {
-    char path[PATH_BYTES];
-    struct ctl_pager p = actions_at(ctl, "from", walk->number + 1, PAGE, path);
+    struct ctl_chain chain = ctl_chain_of(ctl, CHAIN_AUDIT, walk->number + 1);
 
-    while ((walk->last == 0 || walk->number < walk->last) && ctl_pager_next(ctl, &p) &&
-           json_array_size(p.rows) > 0) {
-        p.rc = page_verify(ctl, walk, p.rows, fault);
+    while ((walk->last == 0 || walk->number < walk->last) && ctl_chain_next(ctl, &chain)) {
+        chain.rc = page_verify(ctl, walk, &chain.page, fault);
     }
-    return ctl_pager_end(&p);
+    return ctl_chain_end(&chain);
 }
 
 int ctl_audit_find_reset(struct ctl *ctl, struct ledger_verifier *v, const struct record *r,

@@ -7,10 +7,11 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
+#include "cluster-config/ctl/client/chain.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/base/escape.h"
 
-enum { PAGE = 1000, PATH_BYTES = 256 };
+enum { PATH_BYTES = 256 };
 
 /* The pager borrows `path`. A limit of 0 is the node's default. */
 static struct ctl_pager entries_from(const struct ctl *ctl, uint64_t from, uint64_t limit,
@@ -72,21 +73,31 @@ static int learn_ids(struct ctl *ctl, struct ledger_verifier *v, const struct re
     return rc;
 }
 
+/* The exit code for a result of the verifier. Only a ledger that breaks leaves the fault set. */
+static int exit_of(int result, struct fault *fault)
+{
+    if (result != LEDGER_UNCHECKED) {
+        return result == 0 ? CTL_OK : CTL_REFUSED;
+    }
+    const int rc = ctl_fail(CTL_UNAVAILABLE, "%s", fault->text);
+
+    fault->text[0] = '\0';
+    return rc;
+}
+
 /* Feeds one page. CTL_REFUSED with the fault when the ledger breaks. */
-static int page_verify(struct ctl *ctl, struct ledger_verifier *v, const json_t *entries,
+static int page_verify(struct ctl *ctl, struct ledger_verifier *v, const struct chain_page *page,
                        struct fault *fault)
 {
     int rc = CTL_OK;
     uint8_t hash[HASH_BYTES];
-    json_t *entry;
-    size_t i;
 
-    json_array_foreach(entries, i, entry)
-    {
+    for (const struct value *entry = page->first; rc == CTL_OK && entry != NULL;
+         entry = entry->next) {
         struct metadata_builder metadata;
         struct record r;
 
-        if (rc == CTL_OK && ledger_record_from_json(entry, &r, &metadata, fault) != 0) {
+        if (ledger_record_from_json(entry, &r, &metadata, fault) != 0) {
             struct fault why = *fault;
             fault_set(fault, "seq %" PRIu64 ": %.400s", ledger_verifier_head(v, hash) + 1,
                       why.text);
@@ -98,8 +109,8 @@ static int page_verify(struct ctl *ctl, struct ledger_verifier *v, const json_t 
         if (rc == CTL_OK) {
             rc = ctl_audit_find_reset(ctl, v, &r, fault);
         }
-        if (rc == CTL_OK && ledger_verifier_add(v, &r, fault) != 0) {
-            rc = CTL_REFUSED;
+        if (rc == CTL_OK) {
+            rc = exit_of(ledger_verifier_add(v, &r, fault), fault);
         }
     }
     return rc;
@@ -149,16 +160,15 @@ static int verify(struct ctl *ctl)
 {
     struct ledger_verifier *v = ledger_verifier_new();
     struct fault fault = {""}, warning = {""};
-    char path[PATH_BYTES];
-    struct ctl_pager p = entries_from(ctl, 1, PAGE, path);
+    struct ctl_chain chain = ctl_chain_of(ctl, CHAIN_LEDGER, 1);
 
     ledger_verifier_allow_merges(v, &warning);
-    while (ctl_pager_next(ctl, &p) && json_array_size(p.rows) > 0) {
-        p.rc = page_verify(ctl, v, p.rows, &fault);
+    while (ctl_chain_next(ctl, &chain)) {
+        chain.rc = page_verify(ctl, v, &chain.page, &fault);
     }
-    int rc = ctl_pager_end(&p);
-    if (rc == CTL_OK && ledger_verifier_finish(v, &fault) != 0) {
-        rc = CTL_REFUSED;
+    int rc = ctl_chain_end(&chain);
+    if (rc == CTL_OK) {
+        rc = exit_of(ledger_verifier_finish(v, &fault), &fault);
     }
     if (rc == CTL_OK) {
         rc = show_verified(ctl, v, warning.text);

@@ -1,5 +1,7 @@
 #include "cluster-config/ctl/export/export.h"
 
+#include "cluster-config/ctl/base/json_text.h"
+
 /* Do not reorder or extend this list. Users' queries and scripts depend on the order, and an
  * exporter may not own the table, and so could not add a column. */
 const struct export_column export_entry_columns[] = {
@@ -51,37 +53,29 @@ const struct export_column export_posting_columns[] = {
     {0},
 };
 
-static int append(const char *text, size_t len, void *out)
+struct slice export_value(const struct export_feed *feed, const struct members *object,
+                          const char *name, struct bytes *scratch)
 {
-    bytes_append(out, text, len);
-    return 0;
-}
+    const struct slice column = slice_of(name);
 
-void export_append_json(struct bytes *out, const json_t *value)
-{
-    json_dump_callback(value, append, out, JSON_COMPACT | JSON_ENCODE_ANY);
-}
-
-struct slice export_value(const json_t *object, const char *name, struct bytes *scratch)
-{
-    const json_t *value = json_object_get(object, name);
-
-    if (value == NULL && strcmp(name, "requested") == 0) {
-        /* The API omits `requested` if it equals `amount`. */
-        value = json_object_get(object, "amount");
+    if (slice_is(column, "shard")) {
+        return slice_of(feed->current->shard);
     }
     /* An imported transaction moved no money, so a sum over the `applied` rows must not include it.
      * The columns are fixed, so the outcome marks such a row. */
-    if (strcmp(name, "outcome") == 0 && json_is_true(json_object_get(object, "imported"))) {
+    if (slice_is(column, "outcome") && value_is_true(members_find(object, "imported"))) {
         return slice_of("imported");
     }
-    if (value == NULL && strcmp(name, "shard") == 0) {
-        return slice_of(SHARD_HOME_NAME);
+    const struct value *value = members_find(object, name);
+
+    if (value == NULL && slice_is(column, "requested")) {
+        /* The API omits `requested` if it equals `amount`. */
+        value = members_find(object, "amount");
     }
-    if (value == NULL || json_is_string(value) || json_is_null(value)) {
-        return (struct slice){json_string_value(value), json_string_length(value)};
+    if (value == NULL || value->kind == VALUE_TEXT || value->kind == VALUE_NULL) {
+        return value_text(value);
     }
     bytes_clear(scratch);
-    export_append_json(scratch, value);
-    return (struct slice){(const char *)scratch->base, scratch->len};
+    json_text_append(scratch, value);
+    return slice_of_bytes(scratch);
 }

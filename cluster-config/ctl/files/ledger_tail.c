@@ -10,54 +10,41 @@
  *    correct     both have the transaction, with different results or postings
  *    reconcile   only the continuing ledger has the transaction
  *
- * Transactions are matched by type, sender, id and player, because their seqs may differ. */
+ * Transactions are matched by type, sender, id and player, because their seqs may differ.
+ * ledger_effects.h does that. */
 #include <errno.h>
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "api/codec/body.h"
+#include "cluster-config/ctl/base/json_text.h"
 #include "cluster-config/ctl/cli/command.h"
-#include "cluster-config/ctl/client/pager.h"
+#include "cluster-config/ctl/client/chain.h"
+#include "cluster-config/ctl/files/ledger_effects.h"
 
-enum { ENTRIES_MAX = 1000000, TEXT_BYTES = 1024 };
-
-/* One ledger from a seq on. Both members are owned. */
-struct tail {
-    json_t *hashes;  /* an array, in order */
-    json_t *effects; /* an object: for each transaction, its row with what it did */
-};
-
-static json_int_t seq_of(const json_t *entry)
-{
-    return json_integer_value(json_object_get(entry, "seq"));
-}
-
-static struct ctl_pager pager_from(const struct ctl *ctl, json_int_t seq)
-{
-    return (struct ctl_pager){.path = ctl->options.stale ? "/v1/ledger?limit=1000&consistency=stale"
-                                                         : "/v1/ledger?limit=1000",
-                              .cursor = "from",
-                              .member = "entries",
-                              .next = json_integer(seq)};
-}
+enum { ENTRIES_MAX = 1000000 };
 
 static int write_entries(struct ctl *ctl, int fd, size_t *n)
 {
-    struct ctl_pager p = pager_from(ctl, (json_int_t)ctl->options.from);
+    struct ctl_chain chain = ctl_chain_of(ctl, CHAIN_LEDGER, ctl->options.from);
+    struct bytes lines = {0};
 
-    while (ctl_pager_next(ctl, &p) && json_array_size(p.rows) > 0) {
-        for (size_t i = 0; p.rc == CTL_OK && i < json_array_size(p.rows); i++) {
-            char *line = json_dumps(json_array_get(p.rows, i), JSON_COMPACT);
-
-            if (++*n > ENTRIES_MAX) {
-                p.rc = ctl_fail(CTL_USAGE, "over %d entries; give a later --from", ENTRIES_MAX);
-            } else if (line == NULL || dprintf(fd, "%s\n", line) < 0) {
-                p.rc = ctl_fail(CTL_UNAVAILABLE, "cannot write the file: %s", strerror(errno));
-            }
-            free(line);
+    while (ctl_chain_next(ctl, &chain)) {
+        bytes_clear(&lines);
+        for (const struct value *entry = chain.page.first; entry != NULL; entry = entry->next) {
+            json_text_append(&lines, entry);
+            bytes_append_u8(&lines, '\n');
+        }
+        *n += chain.page.n;
+        if (*n > ENTRIES_MAX) {
+            chain.rc = ctl_fail(CTL_USAGE, "over %d entries; give a later --from", ENTRIES_MAX);
+        } else if (dprintf(fd, "%.*s", (int)lines.len, (const char *)lines.base) < 0) {
+            chain.rc = ctl_fail(CTL_UNAVAILABLE, "cannot write the file: %s", strerror(errno));
         }
     }
-    int rc = ctl_pager_end(&p);
+    const int rc = ctl_chain_end(&chain);
 
+    bytes_release(&lines);
     return rc != CTL_OK || *n > 0 ? rc : ctl_fail(CTL_REFUSED, "the ledger ends before that seq");
 }
 
@@ -92,147 +79,99 @@ static int save(struct ctl *ctl, char **args, int n_args)
     return CTL_OK;
 }
 
-/* Returns the entry's postings without their balances, because one earlier difference would make
- * all later balances differ. */
-static json_t *postings_of(const json_t *entry)
+/* Reads the file of `ledger save`, entry by entry. */
+struct saved {
+    const char *path;
+    FILE *file;
+    char *line;
+    size_t room, n_lines;
+    int64_t first_seq, n_entries;
+    struct tree entry; /* borrows from the line; it has no root at the end */
+};
+
+static int saved_next(struct saved *s)
 {
-    const json_t *postings = json_object_get(entry, "postings");
-    json_t *moves = json_array();
+    struct problem problem;
+    ssize_t len;
 
-    for (size_t i = 0; i < json_array_size(postings); i++) {
-        const json_t *p = json_array_get(postings, i);
-
-        json_array_append_new(moves, json_sprintf("%s %s %s", ctl_text(p, "debit"),
-                                                  ctl_text(p, "credit"), ctl_text(p, "amount")));
-    }
-    return moves;
-}
-
-static int add_entry(struct tail *tail, const json_t *e)
-{
-    const char *sender = ctl_text(e, "provider");
-    /* The amount of a withdrawal is 0 until it is confirmed. */
-    const char *requested = ctl_text(e, json_object_get(e, "requested") ? "requested" : "amount");
-    char key[TEXT_BYTES];
-    unsigned repeat = 0;
-
-    if (json_array_size(tail->hashes) == ENTRIES_MAX) {
-        return ctl_fail(CTL_USAGE, "over %d entries to compare", ENTRIES_MAX);
-    }
+    tree_release(&s->entry);
     do {
-        snprintf(key, sizeof key, "%u %s %s %s %s", repeat++, ctl_text(e, "type"), sender,
-                 ctl_text(e, "id"), ctl_text(e, "player"));
-    } while (json_object_get(tail->effects, key) != NULL);
-    json_array_append_new(tail->hashes, json_string(ctl_text(e, "hash")));
-    json_object_set_new_nocheck(
-        tail->effects, key,
-        json_pack("{ss ss ss ss ss ss so sb so}", "type", ctl_text(e, "type"), "sender", sender,
-                  "id", ctl_text(e, "id"), "player", ctl_text(e, "player"), "currency",
-                  ctl_text(e, "currency"), "requested", requested, "result",
-                  json_sprintf("%s %s", ctl_text(e, "outcome"), ctl_text(e, "amount")), "applied",
-                  ctl_text_is(e, "outcome", "applied"), "postings", postings_of(e)));
+        len = getline(&s->line, &s->room, s->file);
+        s->n_lines++;
+    } while (len > 0 && strspn(s->line, " \t\r\n") == (size_t)len);
+    if (len <= 0) {
+        return ferror(s->file) || s->n_entries == 0
+                   ? ctl_fail(CTL_USAGE, "%s is empty, or cannot be read", s->path)
+                   : CTL_OK;
+    }
+    const bool is_parsed =
+        body_parse((struct slice){s->line, (size_t)len}, FORM_JSON, &s->entry, &problem) == 0;
+    const struct value *member = is_parsed ? value_get(s->entry.root, "seq") : NULL;
+    const int64_t seq = value_is(member, VALUE_INTEGER) ? member->integer : 0;
+
+    if (s->n_entries == 0) {
+        s->first_seq = seq;
+    }
+    if (seq <= s->n_entries || seq - s->n_entries != s->first_seq) {
+        return ctl_fail(CTL_USAGE, "line %zu of %s is not as `ledger save` wrote it", s->n_lines,
+                        s->path);
+    }
+    s->n_entries++;
     return CTL_OK;
 }
 
-static int read_file(const char *path, struct tail *tail, json_int_t *first)
+/* `entry` is the chain's current entry, or NULL before the first. Returns NULL at the end. */
+static const struct value *booked_next(struct ctl *ctl, struct ctl_chain *chain,
+                                       const struct value *entry)
 {
-    FILE *file = fopen(path, "re");
-    int rc =
-        file != NULL ? CTL_OK : ctl_fail(CTL_USAGE, "cannot read %s: %s", path, strerror(errno));
-    char *line = NULL;
-    size_t room = 0;
+    if (entry != NULL && entry->next != NULL) {
+        return entry->next;
+    }
+    return ctl_chain_next(ctl, chain) ? chain->page.first : NULL;
+}
 
-    for (size_t number = 1; rc == CTL_OK && getline(&line, &room, file) > 0; number++) {
-        if (line[strspn(line, " \t\r\n")] == '\0') {
-            continue;
+static bool have_same_hash(const struct value *a, const struct value *b)
+{
+    return a != NULL && b != NULL &&
+           slice_equal(value_text(value_get(a, "hash")), value_text(value_get(b, "hash")));
+}
+
+/* Gives both ledgers to `effects`, from the file's current entry on. *n_equal counts the entries at
+ * the beginning that have the same hash in both. */
+static int read_both(struct ctl *ctl, struct saved *told, struct ledger_effects *effects,
+                     int64_t *n_equal)
+{
+    struct ctl_chain chain = ctl_chain_of(ctl, CHAIN_LEDGER, (uint64_t)told->first_seq);
+    const struct value *booked = booked_next(ctl, &chain, NULL);
+    struct fault fault;
+
+    for (int64_t n = 0; chain.rc == CTL_OK && (told->entry.root != NULL || booked != NULL); n++) {
+        *n_equal += *n_equal == n && have_same_hash(told->entry.root, booked);
+        if (n == ENTRIES_MAX) {
+            chain.rc = ctl_fail(CTL_USAGE, "over %d entries to compare", ENTRIES_MAX);
+        } else if (ledger_effects_add(effects, told->entry.root, booked, &fault) != 0) {
+            chain.rc = ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
+        } else if (told->entry.root != NULL) {
+            chain.rc = saved_next(told);
         }
-        const json_int_t n = (json_int_t)json_array_size(tail->hashes);
-        json_t *entry = json_loads(line, 0, NULL);
-
-        if (n == 0) {
-            *first = seq_of(entry);
-        }
-        rc = seq_of(entry) > n && seq_of(entry) - n == *first
-                 ? add_entry(tail, entry)
-                 : ctl_fail(CTL_USAGE, "line %zu of %s is not as `ledger save` wrote it", number,
-                            path);
-        json_decref(entry);
+        booked = booked_next(ctl, &chain, booked);
     }
-    if (rc == CTL_OK && (ferror(file) || *first == 0)) {
-        rc = ctl_fail(CTL_USAGE, "%s is empty, or cannot be read", path);
-    }
-    free(line);
-    if (file != NULL) {
-        fclose(file);
-    }
-    return rc;
+    return ctl_chain_end(&chain);
 }
 
-static int read_ledger(struct ctl *ctl, json_int_t first, struct tail *tail)
-{
-    struct ctl_pager p = pager_from(ctl, first);
-
-    while (ctl_pager_next(ctl, &p) && json_array_size(p.rows) > 0) {
-        for (size_t i = 0; p.rc == CTL_OK && i < json_array_size(p.rows); i++) {
-            p.rc = add_entry(tail, json_array_get(p.rows, i));
-        }
-    }
-    return ctl_pager_end(&p);
-}
-
-static bool same_member(const json_t *a, const json_t *b, const char *key)
-{
-    return json_equal(json_object_get(a, key), json_object_get(b, key));
-}
-
-/* Either effect may be NULL. A transaction that neither ledger applied needs no action. */
-static void add_difference(json_t *rows, json_t *told, json_t *booked)
-{
-    if ((same_member(told, booked, "result") && same_member(told, booked, "postings")) ||
-        !(json_is_true(json_object_get(told, "applied")) ||
-          json_is_true(json_object_get(booked, "applied")))) {
-        return;
-    }
-    json_t *row = json_copy(told != NULL ? told : booked);
-    const char *action = told == NULL ? "reconcile" : "correct";
-
-    json_object_del(row, "result");
-    json_object_del(row, "applied");
-    json_object_del(row, "postings");
-    json_object_set(row, "told", told != NULL ? json_object_get(told, "result") : json_null());
-    json_object_set(row, "booked",
-                    booked != NULL ? json_object_get(booked, "result") : json_null());
-    json_object_set_new(row, "action", json_string(booked == NULL ? "resend" : action));
-    json_array_append_new(rows, row);
-}
-
-static int show_differences(struct ctl *ctl, const struct tail *told, const struct tail *booked,
-                            json_int_t first)
+static int show_differences(struct ctl *ctl, struct ledger_effects *effects, json_int_t first,
+                            json_int_t n_equal)
 {
     static const char *const columns[] = {"action",   "type",      "sender", "id",     "player",
                                           "currency", "requested", "told",   "booked", NULL};
-    size_t n_equal = 0;
-    const char *key;
-    json_t *effect;
+    struct fault fault;
+    json_t *rows = ledger_effects_differences(effects, &fault);
 
-    while (json_equal(json_array_get(told->hashes, n_equal),
-                      json_array_get(booked->hashes, n_equal))) {
-        n_equal++;
-    }
-    json_t *rows = json_array();
-
-    json_object_foreach(told->effects, key, effect)
-    {
-        add_difference(rows, effect, json_object_get(booked->effects, key));
-    }
-    json_object_foreach(booked->effects, key, effect)
-    {
-        if (json_object_get(told->effects, key) == NULL) {
-            add_difference(rows, NULL, effect);
-        }
+    if (rows == NULL) {
+        return ctl_fail(CTL_UNAVAILABLE, "%s", fault.text);
     }
     const bool whole = n_equal > 0 || first == 1;
-    const json_int_t agreed = first + (json_int_t)n_equal - 1;
+    const json_int_t agreed = first + n_equal - 1;
     json_t *result = json_pack("{so so}", "agreed_seq", whole ? json_integer(agreed) : json_null(),
                                "differences", rows);
     int rc = CTL_OK;
@@ -258,21 +197,26 @@ static int show_differences(struct ctl *ctl, const struct tail *told, const stru
 
 static int compare(struct ctl *ctl, char **args, int n_args)
 {
-    struct tail told = {json_array(), json_object()}, booked = {json_array(), json_object()};
-    json_int_t first = 0;
-    int rc = read_file(args[0], &told, &first);
+    struct saved told = {.path = args[0], .file = fopen(args[0], "re")};
+    struct ledger_effects effects = {0};
+    int64_t n_equal = 0;
 
     (void)n_args;
+    if (told.file == NULL) {
+        return ctl_fail(CTL_USAGE, "cannot read %s: %s", told.path, strerror(errno));
+    }
+    int rc = saved_next(&told);
+
     if (rc == CTL_OK) {
-        rc = read_ledger(ctl, first, &booked);
+        rc = read_both(ctl, &told, &effects, &n_equal);
     }
     if (rc == CTL_OK) {
-        rc = show_differences(ctl, &told, &booked, first);
+        rc = show_differences(ctl, &effects, told.first_seq, n_equal);
     }
-    json_decref(told.hashes);
-    json_decref(told.effects);
-    json_decref(booked.hashes);
-    json_decref(booked.effects);
+    ledger_effects_release(&effects);
+    tree_release(&told.entry);
+    free(told.line);
+    fclose(told.file);
     return rc;
 }
 

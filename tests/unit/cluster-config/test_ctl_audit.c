@@ -6,6 +6,7 @@
 #include "api/v1/render.h"
 #include "cluster-config/ctl/commands/ctl_audit.h"
 #include "cluster-config/verify/ledger_json.h"
+#include "tests/unit/support/json_tree.h"
 #include "statemachine/machine_private.h"
 #include "tests/unit/support/ledger_fixture.h"
 
@@ -289,6 +290,7 @@ static void only_a_clock_reset_lets_time_step_back(void **state)
 static void assert_read_back(struct action *a)
 {
     struct bytes out = {0};
+    struct json_tree tree = {0};
     struct action read;
     struct fault fault;
     struct writer w;
@@ -303,11 +305,12 @@ static void assert_read_back(struct action *a)
     json_auto_t *json = json_loadb((const char *)out.base, out.len, 0, NULL);
 
     bytes_release(&out);
-    assert_int_equal(ledger_action_from_json(json, &read, &fault), 0);
+    assert_int_equal(ledger_action_from_json(json_tree_read(&tree, json), &read, &fault), 0);
     assert_int_equal(read.verdict, a->verdict);
     assert_int_equal(json_object_del(json, "outcome_number"), 0); /* as 0.3.0 sends it */
-    assert_int_equal(ledger_action_from_json(json, &read, &fault), 0);
+    assert_int_equal(ledger_action_from_json(json_tree_read(&tree, json), &read, &fault), 0);
     assert_int_equal(read.verdict, a->verdict);
+    json_tree_release(&tree);
 }
 
 static void every_verdict_is_read_back(void **state)

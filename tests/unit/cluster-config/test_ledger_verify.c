@@ -10,6 +10,7 @@
 #include "api/v1/render.h"
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/verify/ledger_verify.h"
+#include "tests/unit/support/json_tree.h"
 #include "tests/unit/support/ledger_fixture.h"
 
 enum { RECORDS_MAX = 32 };
@@ -18,6 +19,7 @@ struct ledger {
     struct fixture machine;
     json_t *entries; /* as GET /v1/ledger shows them */
     struct record records[RECORDS_MAX];
+    struct json_tree trees[RECORDS_MAX], changed; /* the records borrow from these */
     size_t n;
 };
 
@@ -146,8 +148,8 @@ static int set_up(void **state)
     l->entries = render(l);
     l->n = json_array_size(l->entries);
     for (size_t i = 0; i < l->n; i++) {
-        if (ledger_record_from_json(json_array_get(l->entries, i), &l->records[i],
-                                    &(struct metadata_builder){0}, &fault) != 0) {
+        if (ledger_record_from_json(json_tree_read(&l->trees[i], json_array_get(l->entries, i)),
+                                    &l->records[i], &(struct metadata_builder){0}, &fault) != 0) {
             print_error("%s\n", fault.text);
             return -1;
         }
@@ -161,6 +163,10 @@ static int tear_down(void **state)
     struct ledger *l = *state;
 
     json_decref(l->entries);
+    for (size_t i = 0; i < RECORDS_MAX; i++) {
+        json_tree_release(&l->trees[i]);
+    }
+    json_tree_release(&l->changed);
     fixture_close(&l->machine);
     free(l);
     return 0;
@@ -289,9 +295,10 @@ static void a_refused_confirmation_ends_nothing(void **state)
     l->entries = render(l);
     l->n = json_array_size(l->entries);
     for (size_t at = 0; at < l->n; at++) {
-        assert_int_equal(ledger_record_from_json(json_array_get(l->entries, at), &l->records[at],
-                                                 &(struct metadata_builder){0}, &fault),
-                         0);
+        assert_int_equal(
+            ledger_record_from_json(json_tree_read(&l->trees[at], json_array_get(l->entries, at)),
+                                    &l->records[at], &(struct metadata_builder){0}, &fault),
+            0);
     }
     if (verify(l, &fault) != 0) {
         fail_msg("%s", fault.text);
@@ -331,8 +338,8 @@ static void every_member_is_vouched_for(void **state)
             } else {
                 json_object_del(copy, key);
             }
-            if (ledger_record_from_json(copy, &l->records[i], &(struct metadata_builder){0},
-                                        &fault) == 0 &&
+            if (ledger_record_from_json(json_tree_read(&l->changed, copy), &l->records[i],
+                                        &(struct metadata_builder){0}, &fault) == 0 &&
                 verify(l, &fault) == 0) {
                 fail_msg("entry %zu: a change of %s is not found", i, key);
             }
@@ -549,6 +556,8 @@ static void times_that_are_none(void **state)
     static const char *const bad[] = {
         "2026-02-30T00:00:00.000Z", "2026-01-01T00:00:00Z",     "2026-01-01 00:00:00.000Z",
         "2026-01-01T00:00:00.000+", "1969-12-31T23:59:59.999Z", "2026-01-01T00:00:00.-01Z",
+        "2026-13-01T00:00:00.000Z", "2026-01-01T24:00:00.000Z", "2026-01-01T00:00:60.000Z",
+        "2026-01-00T00:00:00.000Z", "2026-01-01T00:00:00.000z", "2026-01-01T00:00:00.000ZZ",
     };
     struct ledger *l = *state;
     struct record r;
@@ -558,7 +567,8 @@ static void times_that_are_none(void **state)
         struct fault fault = {""};
 
         json_object_set_new(entry, "at", json_string(bad[i]));
-        assert_int_equal(ledger_record_from_json(entry, &r, &(struct metadata_builder){0}, &fault),
+        assert_int_equal(ledger_record_from_json(json_tree_read(&l->changed, entry), &r,
+                                                 &(struct metadata_builder){0}, &fault),
                          -1);
         assert_non_null(strstr(fault.text, "field at"));
         json_decref(entry);
@@ -573,14 +583,15 @@ static void entries_that_are_none(void **state)
                                       "{\"seq\":1}",
                                       "{\"seq\":\"1\"}",
                                       "{\"seq\":1,\"at\":\"2026-02-30T00:00:00.000Z\"}"};
+    struct ledger *l = *state;
     struct record r;
 
-    (void)state;
     for (size_t i = 0; i < sizeof bad / sizeof bad[0]; i++) {
         json_t *entry = json_loads(bad[i], JSON_DECODE_ANY, NULL);
         struct fault fault = {""};
 
-        assert_int_equal(ledger_record_from_json(entry, &r, &(struct metadata_builder){0}, &fault),
+        assert_int_equal(ledger_record_from_json(json_tree_read(&l->changed, entry), &r,
+                                                 &(struct metadata_builder){0}, &fault),
                          -1);
         assert_true(fault.text[0] != '\0');
         json_decref(entry);
@@ -612,7 +623,7 @@ int main(void)
         LEDGER_TEST(an_id_decided_twice),
         LEDGER_TEST(an_id_of_two_players),
         LEDGER_TEST(times_that_are_none),
-        cmocka_unit_test(entries_that_are_none),
+        LEDGER_TEST(entries_that_are_none),
     };
 
     return sodium_init() < 0 ? 1 : cmocka_run_group_tests(tests, NULL, NULL);
