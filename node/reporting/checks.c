@@ -2,8 +2,7 @@
  * An earlier check does not count: a check in March does not cover a threshold that is reached in
  * May.
  *
- * A check is a note on the player. Only the state machine has the notes, so it is asked once for
- * each row of the report. */
+ * A check is a note on the player, and the player's notebook has the time of the latest one. */
 #include <unistd.h>
 
 #include "api/backend/ask.h"
@@ -41,33 +40,6 @@ int checks_await(const struct player_scan *scan)
     return MIN(rc, 0);
 }
 
-/* Reads the player's notes. A player who has left this shard has no check here. Returns 0 or -1. */
-static int read_notebook(const struct player_scan *scan, struct slice player, struct notebook *book)
-{
-    const struct query query = {QUERY_NOTES, .player = player};
-    struct problem problem;
-    struct gate_view view;
-    struct answer answer;
-    struct ticket *held;
-
-    *book = (struct notebook){0};
-    gate_view(scan->source->gate, &view);
-    if (view.feature_level < FEATURE_LEVEL_5) {
-        return 0;
-    }
-    if (ask_query(scan->source->gate, TICKET_STALE_QUERY, &query, &asker, &held, &answer,
-                  &problem) != 0) {
-        return fault_set(scan->fault, "cannot read a player's notes: %s", problem.code);
-    }
-    if (answer.verdict == VERDICT_APPLIED) {
-        struct cursor in = cursor_of(answer.payload.base, answer.payload.len);
-
-        *book = notebook_take(&in);
-    }
-    ticket_release(held);
-    return 0;
-}
-
 /* The time at which a threshold was reached is known only to the bucket. A check within that bucket
  * counts only if it follows all of the player's entries there. Returns 1 if the check counts, 0 if
  * not, or -1. */
@@ -88,22 +60,18 @@ static int follows_bucket(const struct player_scan *scan, struct slice player, i
     return rc < 0 ? -1 : follows;
 }
 
-int check_find(const struct player_scan *scan, struct slice player, struct player_finding *finding)
+int check_find(const struct player_scan *scan, struct slice player, const struct notebook *book,
+               struct player_finding *finding)
 {
     const struct report_query *query = scan->query;
     int64_t hit_ms = query->type == REPORT_THRESHOLDS
                          ? finding->hit_ms
                          : finding->at_ms + (int64_t)query->dormant_days * ZONE_DAY_MS;
-    struct notebook book;
-
-    if (read_notebook(scan, player, &book) != 0) {
-        return -1;
-    }
-    int checked = book.checked_at_ms != 0 && (int64_t)book.checked_at_ms >= hit_ms;
+    int checked = book->checked_at_ms != 0 && (int64_t)book->checked_at_ms >= hit_ms;
 
     if (checked && query->type == REPORT_THRESHOLDS) {
-        checked = follows_bucket(scan, player, hit_ms, &book);
+        checked = follows_bucket(scan, player, hit_ms, book);
     }
-    finding->checked_at_ms = checked == 1 ? book.checked_at_ms : 0;
+    finding->checked_at_ms = checked == 1 ? book->checked_at_ms : 0;
     return checked < 0 ? -1 : !(checked && query->unchecked);
 }

@@ -13,6 +13,7 @@
 #include <sys/param.h>
 
 #include "api/backend/ask.h"
+#include "statemachine/types/texts.h"
 
 enum { LOOP_ENTRIES_MAX = 500 }; /* bets wait while the main loop encodes these */
 
@@ -228,6 +229,56 @@ int feed_source_history_ahead(struct feed_source *source, const struct feed_hist
 
     *at_ms = time.len == sizeof *at_ms ? load_le64((const uint8_t *)time.base) : UINT64_MAX;
     ticket_release(held);
+    return 0;
+}
+
+/* Moves the request past the players that the answer covers. Returns their number, or -1. */
+static int ask_activity(struct feed_source *source, struct activity_request *request, size_t n,
+                        struct activity *found, struct fault *fault)
+{
+    struct cursor players = cursor_of(request->players.base, request->players.len);
+    struct bytes payload = {0};
+    struct problem problem;
+    struct answer answer;
+    struct ticket *held;
+    size_t i = 0;
+
+    activity_request_append(&payload, request);
+    const struct query query = {QUERY_ACTIVITY, .payload = slice_of_bytes(&payload)};
+    const int rc =
+        ask_query(source->gate, TICKET_STALE_QUERY, &query, &asker, &held, &answer, &problem);
+
+    bytes_release(&payload);
+    if (rc != 0) {
+        return fault_set(fault, "cannot read the players' histories and notes: %s", problem.code);
+    }
+    struct activity_step step = activity_step_of(answer.payload);
+
+    for (; i < n && step.items.left > 0; i++) {
+        found[i] = activity_take(&step.items);
+        text_take(&players);
+    }
+    ticket_release(held);
+    request->players = (struct slice){(const char *)players.at, players.left};
+    request->resume_seq = step.resume_seq;
+    if (step.is_unindexed) {
+        return fault_set(fault, "this report needs the history index, which is built after "
+                                "`florinctl cluster upgrade`");
+    }
+    return step.items.failed ? fault_set(fault, "the players' activity is malformed") : (int)i;
+}
+
+int feed_source_activity(struct feed_source *source, struct activity_request request, size_t n,
+                         struct activity *found, struct fault *fault)
+{
+    for (size_t done = 0; done < n;) {
+        const int rc = ask_activity(source, &request, n - done, found + done, fault);
+
+        if (rc < 0) {
+            return -1;
+        }
+        done += (size_t)rc;
+    }
     return 0;
 }
 

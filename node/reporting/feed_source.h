@@ -14,6 +14,7 @@
 
 #include "consensus/submit.h"
 #include "statemachine/machine.h"
+#include "statemachine/types/activity.h"
 #include "statemachine/types/feed.h"
 
 struct feed_source {
@@ -84,6 +85,11 @@ int feed_source_history(struct feed_source *source, struct feed_history *history
  * history->from_ms. It is UINT64_MAX if the player seems to have fewer. 0 or -1. */
 int feed_source_history_ahead(struct feed_source *source, const struct feed_history *history,
                               uint32_t n_entries, uint64_t *at_ms, struct fault *fault);
+
+/* Fills one element of `found` for each of the request's `n` players. Returns 0 or -1. A request
+ * for activity fails while the index of histories is not built yet. */
+int feed_source_activity(struct feed_source *source, struct activity_request request, size_t n,
+                         struct activity *found, struct fault *fault);
 
 /* Appends the name of each provider that has the policy silent_losses, followed by a comma. `stale`
  * allows an answer from this node's own state. Returns 0 or -1. */

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 
 #include "node/reporting/rows.h"
+#include "statemachine/types/activity.h"
 
 /* Pointers are borrowed. */
 struct player_scan {
@@ -40,12 +41,17 @@ static inline int64_t player_scan_end_ms(const struct player_scan *scan)
 int rows_of_players(const struct player_scan *scan);
 
 /* The conditions of the two reports. The series has the player's totals at the end of the period.
- * Each function returns 1 with a finding, 0 if the player is not listed, or -1. In a converted
- * report, threshold_find replaces the currency and balance in *at_end with those for the row. */
+ *
+ * threshold_find returns 1 with a finding, 0 if the player is not listed, or -1. In a converted
+ * report, it replaces the currency and balance in *at_end with those for the row. */
 int threshold_find(const struct player_scan *scan, struct series *at_end,
                    struct player_finding *finding);
-int dormancy_find(const struct player_scan *scan, struct series series,
-                  struct player_finding *finding);
+/* A player is dormant if both of these are true. The second sets the finding. */
+bool dormancy_is_possible(const struct player_scan *scan, const struct series *series);
+bool dormancy_find(const struct player_scan *scan, const struct activity *activity,
+                   struct player_finding *finding);
+/* A player with activity at this time or later is not dormant. */
+int64_t dormancy_cutoff_ms(const struct player_scan *scan);
 
 /* A player can be listed only with a change in the returned bucket or a later one. */
 int64_t threshold_oldest_bucket(const struct player_scan *scan);
@@ -55,6 +61,7 @@ int64_t threshold_oldest_bucket(const struct player_scan *scan);
 int checks_await(const struct player_scan *scan);
 /* Sets the finding's checked_at_ms. Returns 1, 0 if the report wants only unchecked players and
  * this player is checked, or -1. */
-int check_find(const struct player_scan *scan, struct slice player, struct player_finding *finding);
+int check_find(const struct player_scan *scan, struct slice player, const struct notebook *book,
+               struct player_finding *finding);
 
 #endif

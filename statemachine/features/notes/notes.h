@@ -8,6 +8,7 @@
 #ifndef FLORIN_FEATURE_NOTES_H
 #define FLORIN_FEATURE_NOTES_H
 
+#include "statemachine/features/notes/state_notes.h"
 #include "statemachine/rules/rules.h"
 
 rule_fn rules_note_add;
