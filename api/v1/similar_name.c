@@ -41,7 +41,7 @@ static bool find_other_spelling(struct exchange *x, enum query_type lookup, stru
     l.consistency = TICKET_STALE_QUERY;
     l.query.list.local = true;
     l.context = &search;
-    l.query.limit = LISTING_STEPS_MAX * QUERY_RECORDS_MAX;
+    l.query.limit = LISTING_ITEMS_MAX;
     if (listing_run(&l, compare) != 0 ||
         (!currency && listing_run_kind(&l, LIST_GATEWAYS, compare) != 0)) {
         x->problem = (struct problem){.status = 0}; /* the creation has succeeded */

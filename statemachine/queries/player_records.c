@@ -5,6 +5,8 @@
 #include "statemachine/store/scan.h"
 #include "statemachine/types/list.h"
 
+enum { SCAN_ROWS = 200 }; /* what opening a scan can cost, which walks the memtables */
+
 int player_records_open(struct player_records *p, const struct state *s, struct slice player,
                         struct fault *fault)
 {
@@ -35,6 +37,7 @@ static int fill(struct player_records *p, uint64_t after, struct fault *fault)
     uint64_t seq = rc == 1 ? index_position(found) : p->last_seq;
 
     scan_close(&scan);
+    p->n_rows += SCAN_ROWS;
     for (; rc >= 0 && seq > after && p->is_usable; seq = r.previous) {
         if (state_record(p->state, seq, &r, fault) != 0) {
             return -1;
@@ -43,6 +46,7 @@ static int fill(struct player_records *p, uint64_t after, struct fault *fault)
         p->is_usable =
             slice_equal(r.player, p->player) && p->seqs.len < LIST_STEP_ROWS * sizeof seq;
         bytes_append_u64(&p->seqs, seq);
+        p->n_rows++;
     }
     return rc < 0 ? -1 : 0;
 }

@@ -12,6 +12,7 @@ struct player_records {
     struct slice player; /* borrowed */
     bool is_usable;      /* false: the caller must read every record of the ledger */
     uint64_t last_seq;
+    unsigned n_rows;   /* the work so far, in rows as LIST_STEP_ROWS counts them */
     struct bytes seqs; /* of the next records, the oldest last */
 };
 

@@ -122,17 +122,35 @@ static void heap_down(struct change **heap, size_t n)
     }
 }
 
-/* The `most` lowest of a set's keys in the part: a heap of them, whose root is the first to go. */
+static bool is_in_part(const struct scan *scan, const struct change *c, struct slice after)
+{
+    return begins_with(change_key(c), scan->prefix) && key_compare(change_key(c), after) > 0;
+}
+
+/* The `most` lowest of a set's keys in the part: a heap of them, whose root is the first to go.
+ *
+ * The keys of a list with the newest first were put in falling order, and each would replace the
+ * root. So the keys are taken from the end that has the lower one. */
 static void part_list(struct scan *scan, int i, const struct changes *set, struct slice after,
                       size_t most)
 {
-    size_t total, at, n = 0;
+    size_t total, n = 0;
     struct change *const *list = changes_of(set, scan->table, &total);
     struct change **heap = xmalloc(most * sizeof *heap);
 
-    for (at = 0; at < total; at++) {
-        if (!begins_with(change_key(list[at]), scan->prefix) ||
-            key_compare(change_key(list[at]), after) <= 0) {
+    while (total > 0 && !is_in_part(scan, list[0], after)) {
+        list++;
+        total--;
+    }
+    while (total > 0 && !is_in_part(scan, list[total - 1], after)) {
+        total--;
+    }
+    const bool falls = total > 0 && compare_changes(&list[total - 1], &list[0]) < 0;
+
+    for (size_t taken = 0; taken < total; taken++) {
+        const size_t at = falls ? total - 1 - taken : taken;
+
+        if (!is_in_part(scan, list[at], after)) {
             continue;
         }
         if (n < most) {

@@ -13,7 +13,10 @@
 #include "statemachine/types/outcome.h"
 
 enum {
-    LIST_STEP_ROWS = 2000,     /* about the most rows that one step examines */
+    /* A stored record takes about 3 microseconds to read, and a player's summary 4 to build. These
+     * two limits keep a step well below 5 ms. */
+    LIST_STEP_ROWS = 1000,     /* about the most rows that one step examines */
+    LIST_STEP_ITEMS = 500,     /* a step ends here, whatever the query's limit */
     LIST_STEP_BYTES = 1 << 20, /* a step ends with the item that passes this */
     LIST_CURSOR_MAX = ID_MAX,
 };

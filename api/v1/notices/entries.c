@@ -21,7 +21,7 @@
 #include "statemachine/types/texts.h"
 
 enum {
-    ENTRIES_MAX = LISTING_STEPS_MAX * QUERY_RECORDS_MAX,
+    ENTRIES_MAX = LISTING_ITEMS_MAX,
     NEWEST_ENTRIES = 200,
     BETS_FOLLOWED_MAX = 1000,
 };
@@ -378,7 +378,7 @@ static int read_newest(struct facts *f, uint64_t seq, uint32_t least)
 
     begin(&s, f, LIST_HISTORY);
     s.listing.query.limit = least;
-    for (int steps = 0; steps < LISTING_STEPS_MAX; steps++) {
+    for (int steps = 0; steps < ENTRIES_MAX / QUERY_RECORDS_MAX; steps++) {
         if ((rc = run(&s, note_entry)) != 0 || s.listing.cursor_len == 0 || s.seq <= seq) {
             return rc;
         }

@@ -20,12 +20,10 @@ int own_shard_ask(struct exchange *x, enum ticket_kind kind, const struct query 
     return ask_query(x->api->gate, kind, q, &asker, held, a, &x->problem);
 }
 
-int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
-                         void *context)
+/* Visits one step, and moves the query's cursor, which then borrows `cursor`. */
+static int visit_step(struct exchange *x, struct query *q, char cursor[static LIST_CURSOR_MAX],
+                      event_visit_fn *visit, void *context)
 {
-    const struct query q = {QUERY_LIST, .principal = filter.principal, .id = filter.subject,
-                            .limit = QUERY_RECORDS_MAX,
-                            .list = {LIST_ACTIONS, .prefix = slice_of(filter.call)}};
     struct fault fault = {"The list is malformed."};
     struct list_item item;
     struct action event;
@@ -33,8 +31,7 @@ int own_shard_each_event(struct exchange *x, struct event_filter filter, event_v
     struct answer a;
     int more;
 
-    assert(filter.principal.len > 0 || filter.subject.len > 0);
-    if (own_shard_ask(x, TICKET_STALE_QUERY, &q, &held, &a) != 0) {
+    if (own_shard_ask(x, TICKET_STALE_QUERY, q, &held, &a) != 0) {
         return -1;
     }
     struct list_step step = list_step_of(a.payload);
@@ -45,8 +42,28 @@ int own_shard_each_event(struct exchange *x, struct event_filter filter, event_v
             visit(context, &event);
         }
     }
+    q->list.cursor = (struct slice){cursor, more == 0 ? step.cursor.len : 0};
+    if (q->list.cursor.len > 0) {
+        memcpy(cursor, step.cursor.base, step.cursor.len);
+    }
     ticket_release(held);
     return more == 0 ? 0 : problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
+}
+
+int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
+                         void *context)
+{
+    struct query q = {QUERY_LIST, .principal = filter.principal, .id = filter.subject,
+                      .limit = LIST_STEP_ITEMS,
+                      .list = {LIST_ACTIONS, .prefix = slice_of(filter.call)}};
+    char cursor[LIST_CURSOR_MAX];
+    int rc, steps = 0;
+
+    assert(filter.principal.len > 0 || filter.subject.len > 0);
+    do {
+        rc = visit_step(x, &q, cursor, visit, context);
+    } while (rc == 0 && q.list.cursor.len > 0 && ++steps < QUERY_RECORDS_MAX / LIST_STEP_ITEMS);
+    return rc;
 }
 
 bool event_says(const struct action *event, const char *name, const char *value)

@@ -20,8 +20,8 @@ struct event_filter {
 /* The event is valid during the call. */
 typedef void event_visit_fn(void *context, const struct action *event);
 
-/* Reads one page of matching audit events by a stale read, newest first, and visits those that were
- * applied. The filter must have a principal or a subject. */
+/* Reads up to QUERY_RECORDS_MAX matching audit events by stale reads, newest first, and visits
+ * those that were applied. The filter must have a principal or a subject. */
 int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
                          void *context);
 

@@ -2,7 +2,7 @@
 
 #include <sys/param.h>
 
-enum { REJECTIONS_READ_MAX = 10000, WAIVED_PAGE_MAX = 1000 }; /* for one page */
+enum { REJECTIONS_READ_MAX = 2000, WAIVED_PAGE_MAX = 1000 }; /* for one page */
 
 static int list_rejections(const struct state *s, const struct query *q, struct bytes *out,
                            struct fault *fault)

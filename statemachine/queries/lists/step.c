@@ -1,8 +1,9 @@
 /* Builds one step of a list; step.h has the contract.
  *
  * A list runs on the main loop, where bets wait for it. So step_scan ends a step when the step has
- * the query's limit of items, has examined LIST_STEP_ROWS rows, or has LIST_STEP_BYTES of items.
- * Rows that a filter rejects count too, so a step may end without any item.
+ * the query's limit of items or LIST_STEP_ITEMS, has examined LIST_STEP_ROWS rows, or has
+ * LIST_STEP_BYTES of items. Rows that a filter rejects count too, so a step may end without any
+ * item.
  *
  * The cursor of step_scan is the last key that was examined, and is empty only at the end of the
  * list. The node keeps nothing between steps, so any node can continue a list, and no key is
@@ -11,13 +12,14 @@
 #include "statemachine/queries/lists/step.h"
 
 #include <assert.h>
+#include <sys/param.h>
 
 #include "statemachine/store/scan.h"
 
 bool step_is_full(const struct step *step)
 {
-    return step->n_items >= step->query->limit || step->n_rows >= LIST_STEP_ROWS ||
-           step->items.len >= LIST_STEP_BYTES;
+    return step->n_items >= MIN(step->query->limit, LIST_STEP_ITEMS) ||
+           step->n_rows >= LIST_STEP_ROWS || step->items.len >= LIST_STEP_BYTES;
 }
 
 bool step_wants_state(const struct step *step, enum item_state state)

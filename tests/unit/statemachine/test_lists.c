@@ -9,7 +9,7 @@
 #include "statemachine/types/zone_rules.h"
 #include "tests/unit/support/ledger_fixture.h"
 
-enum { MANY = 2 * LIST_STEP_ROWS + 500 };
+enum { MANY = 4500 };
 
 struct totals {
     unsigned steps, items;
@@ -101,9 +101,11 @@ static void test_a_step_is_bounded(void **state)
         read_all(*state, (struct query){.list = {.kind = LIST_PLAYERS, .state = ITEM_BLOCKED}});
 
     assert_int_equal(none.items, 0);
-    assert_int_equal(none.steps, 3);
-    assert_int_equal(read_all(*state, (struct query){.list = {.prefix = slice_of("p")}}).items,
-                     MANY);
+    assert_int_equal(none.steps, 5); /* of 1,000 rows */
+    struct totals all = read_all(*state, (struct query){.list = {.prefix = slice_of("p")}});
+
+    assert_int_equal(all.items, MANY);
+    assert_int_equal(all.steps, 9); /* of 500 items */
 }
 
 static void test_the_backfill_resumes_from_a_checkpoint(void **state)
