@@ -12,11 +12,11 @@ CHECK_UNTIMED := interfaces-covered 'model N=20000' 'laws N=50' sim-guards 'sim 
 # On a busy machine, count-node cannot tell a costlier bet from the node's timers.
 SLOW_ALONE   := count-node
 # The suites that need no further build come first, and the other builds are made beside them.
-# jepsen-short mostly waits, so it shares a step.
+# jepsen-short and bench-brief mostly wait, so they share a step.
 SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console \
                 flips-check cluster-slow stored-test interfaces-test \
                 after:asan-programs asan-unit failpoints e2e-asan \
-                after:previous-release e2e-long docs-test 'jepsen-short upgrade-test'
+                after:previous-release e2e-long 'docs-test bench-brief' 'jepsen-short upgrade-test'
 # The last two can use every core, in case they outlast the timed suites.
 SLOW_UNTIMED := tidy clang-check asan-programs previous-release model laws replay replay-faults-plain failover-model \
                 count-apply asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'

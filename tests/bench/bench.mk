@@ -1,5 +1,5 @@
 # Every bench_*.c in this folder is a program. The other sources are linked into each of them.
-.PHONY: bench bench-state bench-size count count-apply count-node count-renew
+.PHONY: bench bench-brief bench-state bench-size count count-apply count-node count-renew
 
 BENCHES     := $(call programs,tests/bench/bench_*.c)
 BENCH_PARTS := $(filter-out $(BENCHES:=.o) %/slow_file.o $(BUILD)/tests/bench/interfaces/%,$(call objects,tests/bench))
@@ -17,6 +17,9 @@ bench: $(BINARIES) $(BENCHES) ## measure throughput and latency on three and fiv
 	        $$b $(BUILD)/florind 5 1000 "bets, 1 connection|64 connections|1,024, JSON" five $(if $(TLS),tls);; \
 	    *bench_elections*) $$b $(BUILD)/florind;; *bench_ledger*) $$b $(BUILD) 10000 200000 load;; *bench_state*) $$b $(BUILD)/florind 10000 100000 2000 5;; *bench_size*) $$b $(BUILD)/florind 10000 100000 5;; *) $$b;; esac; \
 	done
+
+bench-brief: $(BINARIES) $(BENCHES) ## run each benchmark program for a moment, to see that it works
+	@tests/bench/brief.sh $(BUILD)
 
 # NEW_NODE_IN=folder: the new node's data there, on a disk of its own
 bench-state: $(BINARIES) $(BUILD)/tests/bench/bench_state ## measure disk, memory, startup and stalls on a large ledger: N=players T=transactions
