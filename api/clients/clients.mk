@@ -1,8 +1,12 @@
-# The TypeScript client and its example. Nothing that `make up` or the package builds needs them.
+# The TypeScript client and its example. `make up` and the package build neither.
 .PHONY: client client-lint play
 
 CLIENT_DIR := api/clients/typescript
 CLIENT     := $(CLIENT_DIR)/dist/index.js
+
+# What `make install` copies, so that the client and the sidecar can be built without the source tree.
+CLIENT_SOURCES := api/openapi.yaml $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts)) \
+    $(addprefix $(CLIENT_DIR)/,.npmrc README.md generate.js package.json package-lock.json tsconfig.json example/sportsbook.js)
 
 $(CLIENT_DIR)/node_modules/.package-lock.json: $(CLIENT_DIR)/package-lock.json
 	@command -v npm >/dev/null || cluster-config/tools/deps.sh npm

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -251,6 +251,10 @@ test('mistakes get exit code 2 and a remedy', async (t) => {
   assert.deepEqual(readdirSync(box.dir), []);
 });
 
+const deadLinks = (manual) => readdirSync(manual, { recursive: true }).filter((page) => page.endsWith('.md')).flatMap((page) =>
+  [...readFileSync(join(manual, page), 'utf8').matchAll(/\]\(([^)#:]+)[#)]/g)]
+    .filter(([, target]) => !existsSync(join(manual, page, '..', target))).map(([, target]) => `${page}: ${target}`));
+
 test('make install gives an ordinary user the program, its man page and the manual', async (t) => {
   const box = sandbox(t);
   const made = await run('make', ['install', `BUILD=${process.env.BUILD ?? 'build'}`, `DESTDIR=${box.dir}`],
@@ -259,6 +263,12 @@ test('make install gives an ordinary user the program, its man page and the manu
   const prefix = join(box.dir, 'usr/local');
   assert.match(readFileSync(join(prefix, 'share/man/man1/florin-dev.1'), 'utf8'), /advance PERIOD/);
   assert.ok(existsSync(join(prefix, 'share/doc/florin/integrating/try.md')));
+  assert.deepEqual(deadLinks(join(prefix, 'share/doc/florin')), []);
+  const client = join(prefix, 'share/florin/api/clients/typescript');
+  symlinkSync(join(ROOT, 'api/clients/typescript/node_modules'), join(client, 'node_modules'));
+  assert.equal((await run('node', ['generate.js'], { cwd: client })).code, 0, 'the client has what its build reads');
+  assert.equal((await run('node_modules/.bin/tsc', ['--noCheck'], { cwd: client })).code, 0);
+  assert.ok(['dist/index.js', 'example/sportsbook.js'].every((file) => existsSync(join(client, file))));
   await run('chmod', ['1777', box.dir]);
   const user = process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {};
   const { stdout, stderr } = await run('florin-dev', ['--', 'florinctl', 'bet', 'b', 'alice', 'EUR', '2.50'],
