@@ -1,4 +1,6 @@
 // The first load of each page of the console, with the operator's key.
+import assert from 'node:assert/strict';
+
 import { page } from '../case.js';
 
 export default [
@@ -7,7 +9,7 @@ export default [
   page('attention', { shows: 'sample' }),
   page('attention?queue=withdrawals', { shows: 'sample-out' }),
   page('approvals', { shows: 'agent' }),
-  page('due-diligence?measure=deposits&amount=20&currency=EUR', { shows: 'sample' }),
+  page('due-diligence?measure=deposits&amount=20&currency=EUR', { check: (_, { text }) => assert.match(text, /p\d+/) }),
   page('payments', { shows: 'sample-in' }),
   page('reports', { shows: 'EUR' }),
   page('reconciliation', { shows: 'acme' }),
