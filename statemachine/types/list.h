@@ -54,9 +54,9 @@ enum list_kind {
     LIST_HISTORY_AHEAD = 20,
     /* Level 10; player. LIST_HISTORY of the applied records that are not play (record_is_play). */
     LIST_NOT_PLAY = 21,
-    /* Level 10; player, from_ms. Newest first, the refunds and chargebacks of the unallocated
-     * payments that name the player, and of which nothing is left and nothing was assigned.
-     * VERDICT_UPGRADE_REQUIRED if a record since from_ms is older than that level. */
+    /* Level 10; id (a player of any shard), from_ms. Newest first, the refunds and chargebacks of
+     * the unallocated payments that name the player, and of which nothing is left and nothing was
+     * assigned. VERDICT_UPGRADE_REQUIRED if a record since from_ms is older than that level. */
     LIST_SENT_BACK = 22,
     LIST_KINDS
 };

@@ -6,8 +6,8 @@
  *   the request's round, and the wins that name its bets or its subject
  *   if staff choose the amount, the play since the view, and at least the newest 200 entries
  *
- * Each search ends after 25 steps of a list. If it has not reached its end by then, the request is
- * `unchecked`. The search for old settles is exempt, or every keen player would be for 90 days
+ * Each search ends after about 25,000 entries. If it has not reached its end by then, the request
+ * is `unchecked`. The search for old settles is exempt, or every keen player would be for 90 days
  * after the raise to level 10. */
 #include "api/v1/notices/facts.h"
 

@@ -1,13 +1,18 @@
 /* Reads the unallocated payments that name a request's player; facts.h has the contract.
  *
  * A payment that has gone back to the payer is in nobody's history. From level 10 an index has such
- * refunds. Until that index covers the window, all refunded payments of the shard are read. */
+ * refunds. Until that index covers the window, all refunded payments of the shard are read.
+ *
+ * A payment is set aside on the shard of the player whom it names. But a request to assign it moves
+ * it to another player's shard, even if that request is then rejected. So every shard is read. */
 #include "api/v1/notices/facts.h"
 
 #include <stdio.h>
 
 #include "api/v1/listing.h"
+#include "api/v1/shards/levels.h"
 #include "statemachine/types/dialect/payment.h"
+#include "statemachine/types/metadata.h"
 #include "statemachine/types/texts.h"
 
 static void note_sent_back(struct listing *l, const struct listed *listed)
@@ -16,7 +21,8 @@ static void note_sent_back(struct listing *l, const struct listed *listed)
     struct facts *f = l->context;
 
     if (r->type == COMMAND_UNALLOCATED && r->verdict == VERDICT_APPLIED &&
-        r->debit.kind == ACCOUNT_HOUSE && r->at_ms >= f->window_ms) {
+        r->debit.kind == ACCOUNT_HOUSE && r->at_ms >= f->window_ms &&
+        !metadata_has(r->metadata, slice_of(UNALLOCATED_HANDOVER))) {
         judge_sent_back(f, r);
     }
 }
@@ -35,7 +41,7 @@ static int list_sent_back(struct facts *f, const struct unallocated *payment)
         l.query.principal = payment->gateway;
         l.query.id = payment->id;
     } else {
-        l.query.player = slice_of(f->player);
+        l.query.id = slice_of(f->player);
         l.query.list.from_ms = f->window_ms;
     }
     if (listing_run(&l, note_sent_back) != 0) {
@@ -102,12 +108,14 @@ static int read_pages(struct facts *f, enum unallocated_status status)
 }
 
 /* The open payments come first, so that one that is refunded meanwhile is not missed. */
-int payments_read(struct facts *f)
+static int read_shard(struct facts *f)
 {
-    if (read_pages(f, UNALLOCATED_OPEN) != 0) {
+    const int level = shard_level_in_force(f->x);
+
+    if (level < 0 || read_pages(f, UNALLOCATED_OPEN) != 0) {
         return -1;
     }
-    if (f->level >= FEATURE_LEVEL_10) {
+    if (level >= FEATURE_LEVEL_10) {
         const int rc = list_sent_back(f, NULL);
 
         if (rc == 0 || f->x->problem.verdict != VERDICT_UPGRADE_REQUIRED) {
@@ -116,4 +124,26 @@ int payments_read(struct facts *f)
         f->x->problem = (struct problem){0};
     }
     return read_pages(f, UNALLOCATED_REFUNDED);
+}
+
+int payments_read(struct facts *f)
+{
+    struct exchange *x = f->x;
+    const unsigned own = x->shard, count = routing_shard_count(x);
+    bool is_whole = true;
+
+    if (read_shard(f) != 0) {
+        return -1;
+    }
+    for (x->shard = SHARD_HOME; count > 1 && x->shard <= count; x->shard++) {
+        if (x->shard != own && read_shard(f) != 0) { /* another shard's outage stops no work */
+            x->problem = (struct problem){0};
+            is_whole = false;
+        }
+    }
+    x->shard = own;
+    if (!is_whole) {
+        judge_unchecked(f, "shards' unallocated payments");
+    }
+    return 0;
 }

@@ -13,7 +13,7 @@ static int visit(struct step *step, const struct record *r)
     int rc = state_unallocated(step->state, r->gateway, r->original, &p, step->fault);
 
     if (rc < 1 || p.remaining_minor > 0 || p.player.len > 0 ||
-        !slice_equal(p.named_player, step->query->player)) {
+        !slice_equal(p.named_player, step->query->id)) {
         return rc < 0 ? -1 : 0;
     }
     rc = state_handover(step->state, p.gateway, p.id, &(struct handover){0}, step->fault);

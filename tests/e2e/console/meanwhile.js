@@ -4,7 +4,7 @@
 import { correction, payment } from '../staff/desk.js';
 import { SEND, WORK } from '../staff/work.js';
 import { moneyOf } from '../support/money.js';
-import { payment as cardPayment } from '../support/providers/stripe.js';
+import { payment as cardPayment, refund as cardRefund } from '../support/providers/stripe.js';
 
 /**
  * @typedef {object} Event
@@ -24,7 +24,7 @@ import { payment as cardPayment } from '../support/providers/stripe.js';
 /** The id of the correction or deposit that settles a ticket in the clerk's place. */
 export const otherRouteOf = (player) => `${player}-otherwise`;
 
-/** The number of times that each frozen or blocked player's ticket had been paid by then. */
+/** How often each ticket had been paid when its player was frozen or blocked, or its payment refunded. */
 export const paidWhenRestricted = new Map();
 
 /**
@@ -61,6 +61,24 @@ export function eventsOf(cluster, cards) {
         await update(player, { frozen: false });
       },
       afterwards: (player) => SEND.api(cluster, 'ben', WORK.assign(player, `pi_${player}`)),
+      pays: true,
+      isAlwaysDrawn: true,
+    },
+    'a payment that is refunded on another shard': {
+      suits: ({ paysDeposit }) => paysDeposit,
+      async happen(player, { ticket }) {
+        const id = `pi_${player}`;
+        await update(player, { frozen: true });
+        await cards.deliver(cardPayment(id, player, ticket.worth * 100));
+        await update(player, { frozen: false });
+        if (await ticket.paid(player) > 0 || (await read(`approvals?player=${player}&principal=anna`)).approvals.length > 0) return;
+        const { shard } = await read(`players/${player}`);
+        const other = await send('platform', 'players', { id: `${player}-other`, shard: shard === 's2' ? 'home' : 's2' });
+        const { approval } = (await post('carl', `unallocated/${id}/assign`, { gateway: 'cards', player: other.id })).body;
+        await send('carl', `approvals/${approval}/reject`, { reason: 'Wrong player' });
+        await cards.deliver(cardRefund(`re_${player}`, id, ticket.worth * 100));
+        paidWhenRestricted.set(player, 0); // the payer has the money
+      },
       pays: true,
       isAlwaysDrawn: true,
     },

@@ -18,7 +18,7 @@ const browser = await launchBrowser();
 after(() => Promise.all([browser.close(), site.stop()]));
 const { send, play, update, funds, hold } = moneyOf(cluster);
 const cards = await new Stripe(cluster, 'cards').create();
-await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [{ currency: 'EUR', amount: '1000' }] });
+await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { allow_adjust: true, max_win: [{ currency: 'EUR', amount: '1000' }] });
 await cluster.ok('operator', 'PATCH', '/v1/gateways/bank', { shared_ids: true }); // for the service key
 const scopes = ['read', 'players', 'disputes', 'payments', 'corrections', 'approve'];
 cluster.keys.anna = await addStaff(cluster, 'anna', { scopes });
@@ -38,6 +38,13 @@ async function setAside(player) {
   await cards.deliver(cardPayment(`pi_${player}`, player, 500_00));
   await freeze(player, false);
   return `pi_${player}`;
+}
+
+/** That payment, after a request to assign it to a player of the other shard was taken back. */
+async function moveAway(player) {
+  const [id, other] = [await setAside(player), await send('platform', 'players', { id: unique('p'), shard: 'home' })];
+  await junior.reject(await junior.ask(`unallocated/${id}/assign`, { gateway: 'cards', player: other.id }));
+  return id;
 }
 
 const SENT_BACK = ['unallocated', 'Of an unallocated payment at cards that names this player, 500.00 EUR has gone back to the payer.'];
@@ -95,6 +102,36 @@ const CASES = {
       return WORK.correction(player, '80');
     },
     after: 180,
+  },
+  'a correction, after the payment has moved to the other shard': {
+    work: given(moveAway, (player) => WORK.correction(player, '500')),
+    notices: [['unallocated', 'An unallocated payment of 500.00 EUR at cards names this player.']], stopped: 100, after: 600,
+  },
+  'the approval of a correction, after the payment was refunded on the other shard': {
+    work: approving(async (player) => cards.deliver(cardRefund(`re_${player}`, await moveAway(player), 500_00))),
+    notices: [SENT_BACK], stopped: 100, after: 600,
+  },
+  'a correction, after the payment has moved there and back, and was refunded': {
+    async work(player) {
+      const id = await moveAway(player);
+      await junior.reject(await junior.ask(`unallocated/${id}/assign`, { gateway: 'cards', player }));
+      await cards.deliver(cardRefund(`re_${player}`, id, 500_00));
+      return WORK.correction(player, '500');
+    },
+    notices: [SENT_BACK], stopped: 100, after: 600,
+  },
+  'a correction, after a program has cancelled a withdrawal of that amount': {
+    work: given(async (player) => send('gateway', `withdrawals/${await hold(player, '40')}/cancel`, {}), (player) => WORK.correction(player, '40')),
+    notices: [['same_amount', 'bank has already booked the cancellation of a withdrawal of 40.00 EUR.']], stopped: 100, after: 140,
+  },
+  'a missing win, after the void of an adjustment': {
+    async work(player) {
+      await bet(player);
+      await send('provider', 'transactions', { id: unique('t'), player, currency: 'EUR', round: 'r', items: [{ type: 'adjust', id: `${player}-adjust`, amount: '8' }] });
+      await send('ben', `transactions/${player}-adjust/void`, { provider: 'demo', player, reason: 'Wrong' });
+      return WORK.settle(player, 'r', '8');
+    },
+    notices: [['by_hand', 'ben has already booked a void of 8.00 EUR.']], stopped: 90, after: 98,
   },
   'an assignment, while a correction waits': {
     work: given((player) => ask(player).then(() => setAside(player)), WORK.assign),
@@ -220,3 +257,13 @@ for (const [name, expected] of Object.entries(CASES)) {
     });
   }
 }
+
+test('while the other shard is down, a correction is unchecked, and can go on', async () => {
+  const player = unique('p');
+  await send('platform', 'players', { id: player, shard: 'home' });
+  await site.shards.s2.nodes[0].kill();
+  const work = WORK.correction(player, '80');
+  const { body } = await SEND.api(cluster, 'anna', work);
+  assert.deepEqual(body.notices.map(({ code }) => code), ['unchecked']);
+  assert.equal((await SEND.api(cluster, 'anna', work, { seen: body.seen })).outcome, 'booked');
+});

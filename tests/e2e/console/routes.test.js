@@ -96,7 +96,7 @@ test('cancelling a payout that someone has tried to confirm', async () => {
   const payout = await refusedHold('bo', '20');
   await compare([inQueue('withdrawals', payout, 'Cancel'), ofPayment(payout, 'Cancel withdrawal')],
     { 'The gateway’s records show that it was not paid': true, Reason },
-    /^This gives 20.00 EUR of held money back to the player.\nbank tried to confirm this withdrawal/);
+    /^This ends the hold of 20.00 EUR. That money repays any debt first, and the player gets the rest.\nbank tried to confirm this withdrawal/);
   await lock('bo', false);
   await send('platform', 'withdrawals', { id: 'own', player: 'bo', currency: 'EUR', amount: '20', gateway: 'bank' });
   await lock('bo', true);

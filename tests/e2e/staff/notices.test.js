@@ -164,6 +164,15 @@ test("at level 9, the gateway's partial reversal does not make staff's reversal 
   assert.deepEqual([codesOf(stopped), await balance(cluster, player)], [['by_hand'], 200]);
 });
 
+test('at level 9, a win of another amount stops a missing win', async () => {
+  const { newPlayer, post, play } = old;
+  const player = await newPlayer();
+  const { seq } = await play('wins', player, '15', { bet: (await play('bets', player, '10')).id });
+  const settle = { id: unique('s'), player, provider: 'demo', currency: 'EUR', amount: '20', total_win: '20', reason: 'lost', if_seq: seq };
+  const stopped = await post('anna', 'rounds/r/settle', settle);
+  assert.deepEqual(codesOf(stopped), ['has_result'], stopped.text);
+});
+
 test('the rows of a payment and a held win name the request that waits', async () => {
   const { cluster, newPlayer, post, read, play } = now;
   const [player, junior, cards] = await Promise.all([newPlayer(), hire(cluster, '0'), new Stripe(cluster, 'cards').create()]);

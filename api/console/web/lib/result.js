@@ -92,7 +92,7 @@ export function statedResult(operation, { amount, released, ofPayment }, tense) 
     case 'withdrawal': return `This ${verb('holds')} ${sumText} of the player’s cash for a payout.`;
     case 'withdrawal_confirm':
       return `This ${verb('books')} ${sumText} as paid out to the player${released ? `, and ${verb('gives')} ${released} back` : ''}.`;
-    case 'withdrawal_cancel': return `This ${verb('gives')} ${sumText} of held money back to the player.`;
+    case 'withdrawal_cancel': return `This ${verb('ends')} the hold of ${sumText}. That money repays any debt first, and the player gets the rest.`;
     case 'withdrawal_return': case 'reversal':
       return ofPayment ? `This ${verb('makes')} ${sumText} of the payment unallocated again.`
         : `This ${verb('gives')} ${sumText} back to the player.`;
