@@ -112,7 +112,7 @@ void statement_note_part(struct statement *s, struct item *item);
 /* unread.c. Replaces *note with a NUL-terminated text that names the unread columns and their
  * remedy. It stays empty if there are none. */
 void statement_describe_unread(const struct statement *s, struct bytes *note);
-/* Writes the member `unread_columns`, if there are any. */
+/* Writes the members `unread_columns` and `ignored_columns`, each unless it is empty. */
 void statement_write_unread(const struct statement *s, struct writer *w);
 
 /* times.c. Sets the item's time from the current row. 0 or -1. */

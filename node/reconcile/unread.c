@@ -33,19 +33,33 @@ void statement_describe_unread(const struct statement *s, struct bytes *note)
     bytes_append_u8(note, '\0');
 }
 
-void statement_write_unread(const struct statement *s, struct writer *w)
+static void write_columns(const struct statement *s, const char *key, const bool *is_listed,
+                          struct writer *w)
 {
     char label[CSV_LABEL_MAX + 1];
+    int n = 0;
 
-    if (s->unread.n_columns == 0) {
-        return;
-    }
-    writer_key(w, "unread_columns");
-    writer_open_list(w);
     for (int i = 0; i < s->table.header.n_cells; i++) {
-        if (s->unread.lines[i] != 0) {
+        if (is_listed[i] && n++ == 0) {
+            writer_key(w, key);
+            writer_open_list(w);
+        }
+        if (is_listed[i]) {
             writer_text(w, slice_of(csv_column_label(&s->table, i, label)));
         }
     }
-    writer_close_list(w);
+    if (n > 0) {
+        writer_close_list(w);
+    }
+}
+
+void statement_write_unread(const struct statement *s, struct writer *w)
+{
+    bool is_unread[CSV_COLUMNS_MAX];
+
+    for (int i = 0; i < CSV_COLUMNS_MAX; i++) {
+        is_unread[i] = s->unread.lines[i] != 0;
+    }
+    write_columns(s, "unread_columns", is_unread, w);
+    write_columns(s, "ignored_columns", s->table.ignored, w);
 }

@@ -3,7 +3,8 @@
  * Rows of data stand above the header if a sheet was sorted together with its header, or if two
  * exports were joined. Such rows may have any columns, language and separator, so their appearance
  * proves nothing. A row there is therefore an error, unless it is one piece of text, or the caller
- * knows it as a part of its format. The option `header_line` skips everything above its line.
+ * knows it as a part of its format. The option `header_line` skips and counts what is above its
+ * line, unless that has a header with most of the same columns.
  *
  * A row is taken for a second header if it has no number, shares a name with the header, and
  * consists mostly of column names. Without any digit, one shared name in a column that is not
@@ -174,7 +175,30 @@ enum above {
     LONE,     /* a line of text, where that could be a row */
     DATA,
     HEADER,
+    JOINED, /* a header with the table's first column and most others, unlike a summary's */
 };
+
+static bool shares_most_names(const struct csv_table *t, const struct csv_row *row)
+{
+    bool has_first = false;
+    int shared = 0;
+
+    for (int i = 0; i < row->n_cells; i++) {
+        const int column = column_named(t, row->cells[i]);
+
+        shared += column != CSV_NO_COLUMN;
+        has_first |= column == 0;
+    }
+    return has_first && shared > 1 && 2 * shared > t->header.n_cells;
+}
+
+static int refuse_joined(uint64_t first, uint64_t second, struct fault *fault)
+{
+    return fault_set(fault,
+                     "lines %" PRIu64 " and %" PRIu64 " are different headers, as when files are "
+                     "joined; use each file by itself, or give all the same columns and separator",
+                     first, second);
+}
 
 static enum above kind_of(const struct csv_table *t, const struct csv_row *row)
 {
@@ -190,7 +214,7 @@ static enum above kind_of(const struct csv_table *t, const struct csv_row *row)
         return PREAMBLE;
     }
     if (is_header(t, row)) {
-        return HEADER;
+        return shares_most_names(t, row) ? JOINED : HEADER;
     }
     if (!is_text) {
         return DATA;
@@ -202,13 +226,14 @@ static enum above kind_of(const struct csv_table *t, const struct csv_row *row)
 int csv_check_above(struct csv_table *t, struct fault *fault)
 {
     struct csv_reader *r = csv_reader_open(t->file, t->options.encoding, t->separator, fault);
-    enum above worst = PREAMBLE;
+    const bool is_chosen = t->options.header_line != NULL;
+    enum above worst = is_chosen ? HEADER : PREAMBLE;
     uint64_t line = 0, preamble_line = 0;
     struct csv_row row;
     int rc = r != NULL ? 1 : -1;
 
     while (rc == 1 && (rc = csv_reader_next(r, &row, fault)) == 1 && row.line < t->header.line) {
-        if (csv_begins_section(t, &row)) {
+        if (!is_chosen && csv_begins_section(t, &row)) {
             t->header.line = row.line;
             break;
         }
@@ -225,6 +250,9 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
     if (rc < 0 || line == 0) {
         return rc < 0 ? -1 : 0;
     }
+    if (worst == JOINED) {
+        return refuse_joined(line, t->header.line, fault);
+    }
     return fault_set(fault,
                      "line %" PRIu64 " is above the header in line %" PRIu64 ", and %s; give the "
                      "file one header, in its first line. To skip the %" PRIu64 " row%s above the "
@@ -238,11 +266,5 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
 
 int csv_check_below(const struct csv_table *t, struct fault *fault)
 {
-    return is_header(t, &t->row)
-               ? fault_set(fault,
-                           "lines %" PRIu64 " and %" PRIu64 " are different headers, as when files "
-                           "are joined; use each file by itself, or give all the same columns and "
-                           "separator",
-                           t->header.line, t->row.line)
-               : 0;
+    return is_header(t, &t->row) ? refuse_joined(t->header.line, t->row.line, fault) : 0;
 }

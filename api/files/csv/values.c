@@ -221,6 +221,8 @@ static int invalid_date(const struct csv_table *t, int column, unsigned valid, s
     struct csv_date date;
     const char *text = csv_text(t, column).base;
     bool year_first = csv_date_parse(text, CSV_YMD, &date) == 0;
+    const bool is_time_of_day =
+        strchr(text, ':') != NULL && text[strspn(text, "0123456789:")] == '\0';
 
     if (csv_check_formula(t, column, fault) != 0) {
         return -1;
@@ -232,7 +234,10 @@ static int invalid_date(const struct csv_table *t, int column, unsigned valid, s
     return csv_cell_error(
         t, column, fault,
         "is not a date; expected a form such as 2026-03-31 or 2026-03-31 14:30:00+02:00%s",
-        year_first ? ". If it starts with the year, set date_order (--date-order) to ymd" : "");
+        year_first ? ". If it starts with the year, set date_order (--date-order) to ymd"
+        : is_time_of_day
+            ? ". If a statement has its dates in another column, name that column 'date'"
+            : "");
 }
 
 int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault)

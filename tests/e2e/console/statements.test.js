@@ -87,6 +87,7 @@ test("the issuer's next statement needs no mapping, and has florinctl's period",
   await tab.look('statement-recalled');
   await reconcile();
   await tab.see('The statement of kasse agrees with the ledger.');
+  await tab.see(/Ignored, and so not compared: .*Wynik/);
   const maps = ['id=Numer', 'player=Gracz', 'currency=Waluta', 'amount=Kwota', 'time=Czas'].flatMap((pair) => ['--map', pair]);
   const expected = JSON.parse(await cluster.ctlOk('reconcile', cluster.path('wyciag.csv'), '--gateway', 'kasse', '--json',
     '--encoding', 'cp1250', '--ignore', 'Wynik|Kanał', ...maps));

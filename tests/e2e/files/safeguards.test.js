@@ -78,7 +78,7 @@ test('a subtotal that names its group is refused wherever it stands', async () =
   for (const label of ['North Total', 'north TOTAL:', 'Nord Summe', '북부 합계', 'North\u00a0Total', 'Nord Total :', 'North (Total)', '北\u3000合計',
     'Total North', 'Total: North', 'Summe\u00a0Nord', 'Grand Total North', 'Subtotal (North)',
     'Total:North', 'Total-North', 'North/Total', 'TOTAL_EUR', 'Total–North', '合計：北']) {
-    await refused(/line 2.*--literal-ids/, ...file(label));
+    await refused(/line 2.*--no-totals/, ...file(label));
   }
   assert.equal((await accepted(...file('North Total'), '--literal-ids')).currencies[0].total, '73.60000');
   for (const player of ['totalwar99', 'Totally Ann', 'opossum']) assert.equal((await accepted(...file(player))).players, 4);
@@ -86,7 +86,7 @@ test('a subtotal that names its group is refused wherever it stands', async () =
 
 test("a player whose name has a total's word is never skipped", async () => {
   for (const row of ['Sum Lee,EUR,20.25,', 'Sum Lee,EUR,,', 'Total Fan,,,', 'sum,EUR,,50']) {
-    await refused(/line 3.*could be a total.*--literal-ids/, 'players', `player,currency,balance,loss_limit_day\na,EUR,20.25,\n${row}\nb,EUR,7.10,\n`);
+    await refused(/line 3.*could be a total.*--no-totals/, 'players', `player,currency,balance,loss_limit_day\na,EUR,20.25,\n${row}\nb,EUR,7.10,\n`);
   }
   await refused(/line 2.*not a type/, 'transactions', 'player,type,id,provider,currency,amount\nTotal Fan,,t2,demo,USD,9.50\n');
   await refused(/--ignore 'market'/, 'transactions', 'market,type,id,player,provider,currency,amount\nTotal,bet,t2,a,demo,USD,9.50\n');
@@ -109,7 +109,7 @@ test("a statement's row is skipped only if it can be no transaction", async () =
 test('--last-row total still skips an exact sum whose label ends in a total\'s word', async () => {
   const text = 'player,currency,balance\na1,EUR,10.25\na2,EUR,20.50\nGrand Totals,EUR,30.75\n';
   assert.equal((await accepted('players', text, '--last-row', 'total')).currencies[0].total, '30.75000');
-  await refused(/line 4.*--literal-ids/, 'players', text, '--last-row', 'player');
+  await refused(/line 4.*--no-totals/, 'players', text, '--last-row', 'player');
 });
 
 test("what a database client prints around a result is no player", async () => {
@@ -207,6 +207,7 @@ for (const [reader, [[header, first, last], known]] of Object.entries(TABLES)) {
       lines.forEach((line, i) => line.splice(place, 0, i === 0 ? name : pick(cells)));
       const { result } = await read(reader, lines.join('\n'), ...ignoring(name));
       if (!result) continue;
+      delete result.ignored_columns;
       assert.deepEqual(result, expected, lines.join('\n'));
       compared++;
     }
@@ -224,7 +225,7 @@ test('totals and footers are skipped beside ignored columns', async () => {
 test('a name such as Total Fan after an ignored cell is never skipped as a label', async () => {
   const players = (balance) => ['players', `no,player,currency,balance\n1,a,USD,1.50\n2,Total Fan,USD,${balance}\n3,b,USD,7.25\n`, ...ignoring('no')];
   for (const balance of ['', '1.50', '4.10']) {
-    await refused(/could be a total.*--literal-ids/, ...players(balance));
+    await refused(/could be a total.*--no-totals/, ...players(balance));
     assert.equal((await accepted(...players(balance), '--literal-ids')).players, 3);
   }
 

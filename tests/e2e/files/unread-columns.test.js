@@ -6,7 +6,7 @@ import { createServer } from 'node:http';
 import { after, test } from 'node:test';
 
 import { startCluster } from '../support/cluster.js';
-import { reconcile, upload } from './support.js';
+import { encode, reconcile, upload } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -76,6 +76,41 @@ test('--header-line says that a table above the header is a title', async () => 
   const lines = ['currency,balance', 'USD,12.75', '', 'player,currency,balance', 'a,USD,5.50', 'b,USD,7.25'];
   assert.match((await run(lines)).stderr, /line 1 is above the header in line 4, and is another header.* 2 rows .*\(--header-line\) to 4/);
   assert.deepEqual(await totals(lines, '--header-line', 4), ['12.75']);
+});
+
+test('--header-line counts what it skips, and skips no joined file', async () => {
+  const titled = await run(['Account,4711', 'Printed,today', 'player,currency,balance', 'a,USD,5.50'], '--dry-run', '--header-line', 3);
+  assert.match(titled.stderr, /2 rows above the header in line 3 are skipped/);
+  const joined = ['player,currency,balance', 'a,USD,500.50', 'player,currency,balance,status', 'b,USD,7.25,active'];
+  for (const flags of [[], ['--header-line', 3]]) {
+    const { code, stderr } = await run(joined, '--dry-run', ...flags);
+    assert.deepEqual([code, /lines 1 and 3 are different headers/.test(stderr), stderr.includes('--header-line')], [2, true, false], stderr);
+  }
+  const statement = ['Merchant,4711', 'id,type,player,currency,amount,note', 'x,bet,al,USD,1.50,fine'];
+  const result = await reconcile(cluster, { provider: 'demo', header_line: 2, ignore: 'note' }, statement);
+  assert.deepEqual([result.skipped_categories.map(({ category, rows }) => [category, rows]), result.ignored_columns], [[['(title)', 1]], ['note']]);
+});
+
+test('files of two encodings are not sent to --encoding, which would garble one', async () => {
+  const parts = [Buffer.from('player,currency,balance\nMüller,USD,500.25\n'), encode('Søren,USD,7.50\n', 'cp1252')];
+  const refusal = async (...chosen) => (await cluster.ctl('import', 'players', cluster.write('p.csv', Buffer.concat(chosen)), '--dry-run')).stderr;
+  assert.match(await refusal(...parts), /line 3 is not valid UTF-8, but the file also has 'Müller'.*joins two encodings/);
+  assert.match(await refusal(Buffer.from('player,currency,balance\n'), parts[1]), /line 2 is not valid UTF-8; set encoding/);
+});
+
+test("--no-totals accepts an id with a total's word, and keeps every other check", async () => {
+  const psql = (...rows) => [' player    | currency | balance', '-----------+----------+--------', ...rows, `(${rows.length} rows)`];
+  const lines = [...psql(' total_war | USD | 5.50', ' Sum Lee | USD | 7.25'), ...psql(' ="00123" | USD | 1.10', ' kim | USD | 2.30')];
+  assert.match((await run(lines, '--dry-run')).stderr, /line 3.*'total_war' could be a total.*--no-totals/);
+  const { stdout, stderr } = await run(lines, '--no-totals');
+  assert.equal(JSON.parse(stdout).created, 4, stderr);
+  assert.deepEqual(await balances('00123'), ['1.10']);
+  assert.match((await run(['player,currency,balance', 'x1,USD,5.50', 'x2,USD,7.25', 'Total,USD,12.75'], '--dry-run', '--no-totals')).stderr, /line 4.*could be a total/);
+});
+
+test('a time of day without its date says how to give that date', async () => {
+  const { body } = await upload(cluster, { provider: 'demo', time_column: 'Uhrzeit' }, ['id,type,player,currency,amount,Datum,Uhrzeit', 'x,bet,al,USD,1.50,31.03.2026,21:34:41']);
+  assert.match(body.detail, /name that column 'date'/);
 });
 
 test('whatever could be data above the header is refused, whatever it looks like', async () => {

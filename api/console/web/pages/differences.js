@@ -180,13 +180,14 @@ function coverage(result, tz) {
  * @param {HTMLElement} [remedy] For unread columns.
  */
 function verdict(result, remedy) {
-  const { agrees, summary, status, note, unread_columns: unread, columns_note: former } = result;
+  const { agrees, summary, status, note, unread_columns: unread, ignored_columns: ignored, columns_note: former } = result;
   const issuer = result.provider ?? result.gateway;
   const differs = Object.entries(summary).some(([name, count]) => name !== 'matched' && count > 0);
   return [
     status === 'resolved' && notice('good', `Every difference from the statement of ${issuer} is resolved.`),
     status !== 'resolved' && differs && notice('warn', `The statement of ${issuer} differs from the ledger.`),
     agrees && notice('good', `The statement of ${issuer} agrees with the ledger.`),
+    ignored && h('p', 'note', 'Ignored, and so not compared: ', h('bdi', {}, ignored.join(', ')), '.'),
     note && notice('warn', inScreenWords(note)),
     unread && notice('warn', ['The result is incomplete, because these columns were not compared: ',
       h('bdi', {}, unread.join(', ')), '.'], remedy),
