@@ -8,14 +8,14 @@
 
 enum { PAGE = 1000 };
 
-/* What the principal's earlier keys show. */
+/* What the principal's earlier keys show. Each expiry is an API key's, and is 0 if there is none.
+ */
 struct owner {
-    bool has_keys, has_access;
+    bool has_keys, is_person, has_access;
     bool has_this_key; /* the request is a repeat, or links the same subject again */
-    uint64_t person_at_ms, service_at_ms; /* one more than the time of the newest such key, or 0 */
-    /* Of the API key that gives the last day: the newest that works, or else the newest of all. */
-    bool works;
-    uint64_t created_at_ms, expires_at_ms;
+    uint64_t latest_expiry_ms, enabled_expiry_ms; /* of any key, and of one that is not disabled */
+    bool has_working_key;                         /* an API key */
+    uint64_t newest_at_ms, newest_expiry_ms;      /* of the newest such key */
 };
 
 static void note_key(struct owner *o, const struct command *c, const struct key_info *k)
@@ -27,23 +27,18 @@ static void note_key(struct owner *o, const struct command *c, const struct key_
 
     o->has_keys = true;
     o->has_this_key |= slice_equal(k->id, c->name);
+    o->is_person |= k->kind == KEY_SSO || rights_are_staff(&k->rights);
     o->has_access |= works;
-    if (k->kind == KEY_SSO || rights_are_staff(&k->rights)) {
-        o->person_at_ms = MAX(o->person_at_ms, k->created_at_ms + 1);
-    } else if (k->rights.service) {
-        o->service_at_ms = MAX(o->service_at_ms, k->created_at_ms + 1);
+    if (k->kind == KEY_SSO) { /* its expiry is only that of a session */
+        return;
     }
-    if (k->kind != KEY_SSO && (works != o->works ? works : k->created_at_ms >= o->created_at_ms)) {
-        o->works = works;
-        o->created_at_ms = k->created_at_ms;
-        o->expires_at_ms = k->rights.expires_at_ms;
+    o->latest_expiry_ms = MAX(o->latest_expiry_ms, k->rights.expires_at_ms);
+    o->enabled_expiry_ms = MAX(o->enabled_expiry_ms, k->disabled ? 0 : k->rights.expires_at_ms);
+    if (works && k->created_at_ms >= o->newest_at_ms) {
+        o->has_working_key = true;
+        o->newest_at_ms = k->created_at_ms;
+        o->newest_expiry_ms = k->rights.expires_at_ms;
     }
-}
-
-/* A later service key has declared the name a program's. */
-static bool is_person(const struct owner *o)
-{
-    return o->person_at_ms > 0 && o->person_at_ms >= o->service_at_ms;
 }
 
 static int read_owner(struct exchange *x, const struct command *c, struct owner *o)
@@ -75,34 +70,41 @@ static int read_owner(struct exchange *x, const struct command *c, struct owner 
 
 static bool needs_choice(const struct owner *o, const struct new_key *key)
 {
-    if (is_person(o) || key == NULL || rights_are_staff(key->rights)) {
+    if (o->is_person || key == NULL || rights_are_staff(key->rights)) {
         return true;
     }
-    return !key->rights->service && (!o->has_access || (o->expires_at_ms != 0 && !key->has_expiry));
+    return !key->rights->service &&
+           (!o->has_access || (o->newest_expiry_ms != 0 && !key->has_expiry));
 }
 
-/* Refuses a further key or sign-on that could not keep the owner's last day. */
-static int check_last_day(struct exchange *x, const struct owner *o, struct slice name,
-                          const struct new_key *key)
+/* Refuses a further key or sign-on that might give its owner more than the earlier keys do. */
+static int check_further(struct exchange *x, const struct owner *o, const struct command *c,
+                         const struct new_key *key)
 {
+    const int len = (int)c->principal.len;
     char day[TIME_TEXT_MAX];
 
-    if (o->expires_at_ms == 0 || o->has_this_key) {
-        return 0;
+    if (key == NULL && o->enabled_expiry_ms != 0) {
+        time_render(o->enabled_expiry_ms, day);
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "A key of %.*s has the expiry %s, but only the identity provider can "
+                           "end a sign-on. Set any last day there. Then disable each key that has "
+                           "an expiry, and link again.",
+                           len, c->principal.base, day);
     }
-    time_render(o->expires_at_ms, day);
-    if (key == NULL && o->works) {
-        return problem_set(&x->problem, PROBLEM_NAME_IN_USE,
-                           "%.*s's access ends at %s, but only the identity provider can end a "
-                           "sign-on. Set the last day there. Then disable the person's key, or "
-                           "lift its expiry, and link again.",
-                           (int)name.len, name.base, day);
+    if (key != NULL && !key->has_expiry && !o->has_working_key && o->latest_expiry_ms != 0) {
+        time_render(o->latest_expiry_ms, day);
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "%.*s has no working key, and an earlier one had the expiry %s. Give "
+                           "the new key an expiry (--expires DATE), or clear expires_at (--expires "
+                           "never).",
+                           len, c->principal.base, day);
     }
-    if (key != NULL && !key->has_expiry && o->expires_at_ms <= time_now_ms()) {
-        return problem_set(&x->problem, PROBLEM_NAME_IN_USE,
-                           "%.*s's access has ended at %s. Give the new key an expiry (--expires "
-                           "DATE), or clear expires_at (--expires never).",
-                           (int)name.len, name.base, day);
+    if (key != NULL && !key->has_scopes && o->is_person && c->role == ROLE_PLATFORM) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "A key without scopes would let %.*s do everything. Give its scopes "
+                           "(--preset or --scopes), or clear scopes (--scopes any).",
+                           len, c->principal.base);
     }
     return 0;
 }
@@ -121,8 +123,8 @@ int key_owner_check(struct exchange *x, const struct command *c, const struct ne
         return -1;
     }
     if (same != NULL && same->boolean) {
-        *owner = (struct key_owner){is_person(&o), o.expires_at_ms};
-        return check_last_day(x, &o, c->principal, key);
+        *owner = (struct key_owner){o.is_person, o.newest_expiry_ms};
+        return o.has_this_key ? 0 : check_further(x, &o, c, key);
     }
     if (!o.has_keys || o.has_this_key || (same == NULL && !needs_choice(&o, key))) {
         return 0;

@@ -1,15 +1,16 @@
 /* Keeps two people from getting one name, which the ledger would show as one person.
  *
  * A new key or sign-on needs `same_owner: true` if its principal already has keys, and
- *   - the new key or the name is a person's. A name is, if it has a sign-on or a key with staff's
- *     rights, and no later service key; or
+ *   - the new key or an earlier one is a person's: it has staff's rights, or is a sign-on; or
  *   - the principal is cut off: each of its keys is disabled or has expired; or
  *   - the principal has a last day, and the request says nothing about the expiry.
  * So a program rotates a working key without that field, and so does a service at any time. An
  * operator's or auditor's key does not show whether a person holds it, so `same_owner: false`
  * refuses every name in use. Providers and gateways are created on purpose, and are not checked.
  *
- * The last day is the expiry of the newest API key that works, or else of the newest of all.
+ * The last day is the expiry of the newest API key that works. If none works, and any had an
+ * expiry, the request must state its own. A person's further platform key must also state its
+ * scopes.
  *
  * The check precedes the command, so it does not order two operators who add one name at once. On
  * the request's thread. */
@@ -27,7 +28,7 @@ struct key_owner {
 
 struct new_key {
     const struct rights *rights;
-    bool has_expiry; /* the request gives one, or clears it */
+    bool has_expiry, has_scopes; /* the request gives that field, or clears it */
 };
 
 /* Checks a COMMAND_KEY_CREATE or COMMAND_SSO_LINK against the body's `same_owner`, whose type the

@@ -78,17 +78,18 @@ int archiver_renew_rclone_config(const struct archive_settings *s, struct fault 
     return rc;
 }
 
-/* rclone saves by renaming a new file in the same directory. */
-static bool needs_copy(const char *path)
+/* 1 if rclone could not save a token, 0 if it can or has none, or -1 if the file is unreadable.
+ * rclone saves by renaming a new file in the same directory. */
+static int needs_copy(const char *path)
 {
     char dir[ARCHIVE_PATH_MAX];
     struct bytes text = {0};
     struct fault ignored; /* rclone reports it */
-    const bool has_token =
-        read_config(path, &text, &ignored) == 0 && strstr((char *)text.base, "token") != NULL;
+    const int has_token =
+        read_config(path, &text, &ignored) != 0 ? -1 : strstr((char *)text.base, "token") != NULL;
 
     bytes_release(&text);
-    return has_token && access(dirname(archive_path(dir, "%s", path)), W_OK) != 0;
+    return has_token == 1 ? access(dirname(archive_path(dir, "%s", path)), W_OK) != 0 : has_token;
 }
 
 void archiver_open_rclone_config(struct archive_settings *s)
@@ -102,9 +103,10 @@ void archiver_open_rclone_config(struct archive_settings *s)
     }
     s->state_dir = getenv("XDG_STATE_HOME");
     const struct copy copy = copy_of(path, s->state_dir != NULL ? s->state_dir : "");
+    const int is_needed = needs_copy(path);
 
-    if (!needs_copy(path)) {
-        if (s->state_dir != NULL) { /* an earlier version's secrets */
+    if (is_needed < 1) {
+        if (is_needed == 0 && s->state_dir != NULL) { /* an earlier version's secrets */
             unlink(copy.source);
             unlink(copy.path);
         }

@@ -140,6 +140,9 @@ static void put_choices(const struct ctl *ctl, json_t *body)
         if (json_is_null(json_object_get(body, "expires_at"))) {
             json_array_append_new(clear, json_string("expires_at"));
         }
+        if (json_is_null(json_object_get(body, "scopes"))) {
+            json_array_append_new(clear, json_string("scopes"));
+        }
     }
     if (json_array_size(clear) > 0) {
         json_object_set(body, "clear", clear);
@@ -266,7 +269,8 @@ const struct ctl_command ctl_key_commands[] = {
      "such as EUR:500,USD:600: what its principal may move in a day without approval. With scopes, "
      "the default allowance is none. --service makes a key with scopes for a back end instead of a "
      "person. A date expires at its start, UTC. --same-owner confirms a further key for a name in "
-     "use, which by default expires with that owner's newest key.",
+     "use, which by default expires with that owner's newest working key. A person's must name its "
+     "scopes.",
      .shards = CTL_ALL_SHARDS},
     {"key set", "KEY_ID " KEY_RIGHTS_USAGE, 1, 1, CTL_OPERATOR, ctl_key_set,
      "Change a key's scopes, allowance or expiry. What is left out stays as it is.",

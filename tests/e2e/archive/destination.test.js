@@ -68,6 +68,13 @@ test('rclone saves a renewed token although its configuration is read-only, as u
   configure('from-the-operator');
   assert.equal(await firstToken(), 'from-the-operator');
   assert.equal(files(cluster.path('renewing'), 'base').length, 1);
+  const renewing = command;
+  fs.rmSync(cluster.path('etc/rclone.conf'));
+  command = 'true';
+  await firstToken();
+  configure('from-the-operator');
+  command = renewing;
+  assert.equal(await firstToken(), 'renewed', 'a start without the file keeps the token');
   assert.equal((await run('grep', ['-rl', 'token =', cluster.path('renewing')])).stdout, '', 'a copy of the archive has no secret');
   cluster.write('etc/rclone.conf', '[offsite]\ntype = alias\nremote = /none\n');
   command = 'true';

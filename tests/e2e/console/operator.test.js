@@ -218,21 +218,26 @@ test('the list of providers survives an id from before such ids were refused', a
 test('a key without the scope read does not make the node look offline', async (t) => {
   const { credential } = await cluster.ok('operator', 'POST', '/v1/keys', { principal: 'blind', role: 'platform', scopes: ['players'] });
   cluster.keys.blind = credential;
-  const tab = await testTab(t, browser, cluster.running[0], 'blind');
+  const tab = await testTab(t, browser, cluster.running[0], 'blind', /status of 403/);
   await tab.see('Online', tab.page.locator('body'));
   assert.equal(await tab.page.getByText('not responding').count(), 0);
 });
 
 test("a new person cannot get a name in use, and a further key keeps the person's last day", async (t) => {
   const first = await cluster.ok('operator', 'POST', '/v1/keys', { principal: 'temp', role: 'auditor', expires_at: '2099-01-01T12:00:00Z' });
-  const tab = await testTab(t, browser, cluster.running[0], 'operator');
+  const tab = await testTab(t, browser, cluster.running[0], 'operator', /status of 40[09]/);
   await tab.open('staff');
   await (await tab.prepare('Create staff key', { Name: 'temp', Role: 'auditor' })).click();
   await tab.see('Someone has or had this name', tab.dialog);
-  tab.errors.length = 0; // the browser logs the 409
   await tab.page.keyboard.press('Escape');
   await tab.follow('temp');
   await tab.perform('Create key', {});
   const keys = (await read('/keys')).keys.filter(({ principal }) => principal === 'temp');
   assert.deepEqual(keys.map(({ expires_at: at }) => at), [first.expires_at, first.expires_at]);
+  await tab.button('Close').click();
+  for (const { key } of keys) await cluster.ctlOk('key', 'disable', key);
+  await tab.page.reload();
+  await tab.loaded();
+  await (await tab.prepare('Create key', {})).click();
+  await tab.see('temp has no working key', tab.dialog);
 });

@@ -267,7 +267,7 @@ export async function openTab(browser, node, role) {
 const idleTabs = new Map();
 
 /** The same, for one test, which fails if the browser logs an error. A later test may reuse it. */
-export async function testTab(t, browser, node, role) {
+export async function testTab(t, browser, node, role, expectedErrors) {
   const name = `${node.url} ${role}`;
   const tab = idleTabs.get(name) ?? await openTab(browser, node, role);
   idleTabs.delete(name);
@@ -284,7 +284,7 @@ export async function testTab(t, browser, node, role) {
     } else {
       await tab.page.context().close();
     }
-    tab.assertNoErrors();
+    tab.assertNoErrors(expectedErrors);
   });
   return tab;
 }

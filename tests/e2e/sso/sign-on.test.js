@@ -442,8 +442,12 @@ test('no log has the client secret or a token', async () => {
 });
 
 test('a sign-on does not outlive the last day of its person unnoticed', async () => {
-  const { key } = await home.ok('operator', 'POST', '/v1/keys', { principal: 'temp', role: 'platform', scopes: ['read'], expires_at: '2099-01-01T00:00:00Z' });
-  assert.match((await link('temp')).body.detail, /access ends at 2099-01-01.*identity provider/);
+  const { key, credential } = await home.ok('operator', 'POST', '/v1/keys', { principal: 'temp', role: 'platform', scopes: ['read'], expires_at: '2099-01-01T00:00:00Z' });
+  assert.match((await link('temp')).body.detail, /has the expiry 2099-01-01.*identity provider/);
+  await waitFor('a change of the expiry', async () =>
+    (await home.request('operator', 'PATCH', `/v1/keys/${key}`, { expires_at: new Date(Date.now() + 200).toISOString() })).status === 200);
+  await waitFor('the expiry', async () => (await home.request(credential, 'GET', '/v1/whoami')).status === 401);
+  assert.equal((await link('temp')).status, 400);
   await setDisabled({ key }, true);
   assert.equal((await link('temp')).status, 201);
 });

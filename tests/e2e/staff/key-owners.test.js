@@ -90,15 +90,17 @@ test("an operator's or auditor's further key cannot drop the last day unasked", 
   }
 });
 
-test('the last day is that of the working key, or else of the lost one', async () => {
+test('the last day is that of the working key, and must be stated if none works', async () => {
   const first = await created('lea', { scopes, expires_at: LAST_DAY });
   await nextMillisecond();
-  const mistake = await created('lea', { scopes, same_owner: true, clear: ['expires_at'] });
+  const further = { scopes, same_owner: true };
+  const mistake = await created('lea', { ...further, clear: ['expires_at'] });
   await cluster.ctlOk('key', 'disable', mistake.key);
-  const second = await created('lea', { scopes, same_owner: true });
+  const second = await created('lea', further);
   assert.equal(second.expires_at, LAST_DAY);
   for (const { key } of [first, second]) await cluster.ctlOk('key', 'disable', key);
-  assert.equal((await created('lea', { scopes, same_owner: true })).expires_at, LAST_DAY);
+  assert.match((await create('lea', further)).body.detail, /lea has no working key.*2099-01-01/);
+  await created('lea', { ...further, expires_at: LAST_DAY });
 });
 
 test('after the last day, a further key needs a new one', async () => {
@@ -107,22 +109,21 @@ test('after the last day, a further key needs a new one', async () => {
     { expires_at: new Date(Date.now() + 200).toISOString() })).status === 200);
   await waitFor('the expiry', async () => (await cluster.request(credential, 'GET', '/v1/players/alice')).status === 401);
   const add = ['key', 'add', 'max', 'platform', '--scopes', 'read', '--same-owner'];
-  assert.match((await cluster.ctl(...add)).stderr, /max's access has ended at .*--expires never/);
+  assert.match((await cluster.ctl(...add)).stderr, /max has no working key.*--expires never/);
   await cluster.ctlOk(...add, '--expires', 'never');
 });
 
-test('a service key makes the name of a scoped program a program’s', async () => {
-  await created('publisher', { scopes });
-  await nextMillisecond();
-  await created('publisher', { scopes, service: true, same_owner: true });
-  await created('publisher', { scopes, service: true });
-  assert.equal(outcome(await create('publisher', { scopes })), 'name_in_use');
+test("a person's further key gets no scope unasked, also after a service key of that name", async () => {
+  await created('sue', { scopes });
+  await created('sue', { scopes, service: true, same_owner: true });
+  assert.equal(outcome(await create('sue', {})), 'name_in_use');
+  assert.match((await cluster.ctl('key', 'add', 'sue', 'platform', '--same-owner')).stderr, /would let sue do everything.*--scopes any/);
 });
 
 test("a person's further key moves nothing alone, even without scopes", async () => {
   await created('ivy', { scopes });
-  assert.equal(await credits(await created('ivy', { same_owner: true })), 202);
-  const add = ['key', 'add', 'ivy', 'platform', '--same-owner'];
+  assert.equal(await credits(await created('ivy', { same_owner: true, clear: ['scopes'] })), 202);
+  const add = ['key', 'add', 'ivy', 'platform', '--same-owner', '--scopes', 'any'];
   const credential = `ivy-2.${'s'.repeat(32)}`;
   for (let i = 0; i < 2; i++) await cluster.ctlOk(...add, '--credential-file', cluster.write('ivy.key', credential), '--if-missing');
   assert.equal(await credits({ credential }), 202);

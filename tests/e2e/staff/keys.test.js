@@ -50,7 +50,7 @@ test('bad rights are rejected and leave no key', async () => {
     [{ allowance: [{ currency: 'XXX', amount: '1' }] }, 'unknown_currency'],
     [{ expires_at: '2001-01-01T00:00:00Z' }, 'malformed'],
   ]) {
-    assert.equal((await create({ key: 'bad', ...body })).body.code, code, JSON.stringify(body));
+    assert.equal((await create({ key: 'bad', principal: 'newcomer', ...body })).body.code, code, JSON.stringify(body));
   }
   assert.equal((await home.request('operator', 'GET', '/v1/keys/bad')).status, 404);
   assert.equal((await patch('root', { scopes: ['read'] })).status, 400);

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 export async function createKey(cluster, fields) {
   const { status, body, text } = await cluster.request('operator', 'POST', '/v1/keys', fields);
   if (body.code === 'name_in_use') {
-    const unasked = [!fields.expires_at && 'expires_at', !fields.scopes && !fields.allowance && 'allowance'].filter(Boolean);
+    const unasked = [!fields.expires_at && 'expires_at', !fields.scopes && 'scopes', !fields.scopes && !fields.allowance && 'allowance'].filter(Boolean);
     return createKey(cluster, { ...fields, same_owner: true, clear: [...(fields.clear ?? []), ...unasked] });
   }
   assert.equal(status, 201, text);

@@ -38,12 +38,13 @@ export const createKey = (owner) => perform({
 /**
  * @param {string} role
  * @param {Rights} rights
+ * @param {string} [withoutExpiry]
  * @returns {Change['facts']}
  */
-const rightsFacts = (role, rights) => [
+const rightsFacts = (role, rights, withoutExpiry = 'Never') => [
   ['Scopes', role === 'platform' && scopesText(rights)],
   ['Daily allowance', role === 'platform' && allowanceText(rights)],
-  ['Expires', rights.expires_at ? `${formatTime(rights.expires_at)} ${zone()}` : 'Never'],
+  ['Expires', rights.expires_at ? `${formatTime(rights.expires_at)} ${zone()}` : withoutExpiry],
 ];
 
 /** @param {Key} [earlier] */
@@ -63,8 +64,6 @@ export async function createStaffKey(earlier) {
   const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
   const usual = earlier ?? { scopes: presets[0].scopes, allowance: [] };
   const platform = platformFields(usual, presets, currencies);
-  const expiring = earlier?.kind !== 'sso' && Date.parse(earlier?.expires_at ?? '') > Date.now();
-  const lastDay = expiring ? lastDayOf(earlier) : '';
   const choice = roleChoice(earlier);
   const showFields = () => platform.toggleAttribute('hidden', choice.value !== 'platform');
   choice.addEventListener('change', showFields);
@@ -79,17 +78,17 @@ export async function createStaffKey(earlier) {
         nameField(earlier),
         field('Role', choice, 'Auditors read, platform staff move money, and operators configure.')),
       platform,
-      expiryField(lastDay),
+      expiryField('', earlier && 'If empty, it expires with the person’s newest working key.'),
     ],
     prepare(values) {
       const { principal, role, day } = values;
-      const expiry = day && day === lastDay ? earlier?.expires_at : expiryOf(day);
+      const expiry = expiryOf(day);
       const rights = { ...(role === 'platform' && platformRights(values)), expires_at: expiry };
-      const clear = /** @type {const} */ (['allowance', 'expires_at']).filter((name) => !rights[name]);
+      const clear = /** @type {const} */ (['scopes', 'allowance']).filter((name) => !rights[name]);
       const body = { principal, role, ...rights, clear, same_owner: Boolean(earlier) };
       return {
         call: { method: 'POST', path: '/keys', body },
-        facts: [['Owner', principal], ['Role', label(role)], ...rightsFacts(role, rights)],
+        facts: [['Owner', principal], ['Role', label(role)], ...rightsFacts(role, rights, earlier && 'With the person’s newest working key')],
       };
     },
     done: showSecret,

@@ -56,9 +56,12 @@ function allowanceFields({ allowance }, currencies) {
 export const platformFields = (rights, presets, currencies) =>
   div('stack', scopeFields(rights, presets), allowanceFields(rights, currencies));
 
-/** @param {string} [day] */
-export const expiryField = (day) =>
-  field('Last day', dateInput('day', day), `Optional. The key expires after it, in ${zone()}.`);
+/**
+ * @param {string} [day]
+ * @param {string} [ifEmpty]
+ */
+export const expiryField = (day, ifEmpty = 'Optional.') =>
+  field('Last day', dateInput('day', day), `The key expires after it, in ${zone()}. ${ifEmpty}`);
 
 /**
  * @param {Params} values
