@@ -22,23 +22,35 @@ void player_records_release(struct player_records *p)
     bytes_release(&p->seqs);
 }
 
-/* Lists the records from the next sample back to `after`. */
-static int fill(struct player_records *p, uint64_t after, struct fault *fault)
+/* Lowers *seq to the player's first sample after `after`, if there is one. */
+static int find_sample(struct player_records *p, uint64_t after, uint64_t *seq, struct fault *fault)
 {
     const struct index_key key = index_key(INDEX_SAMPLE, p->player, slice_of(NULL), after);
     struct slice found, value;
     struct scan scan;
-    struct record r;
 
     scan_open_part(&scan, &p->state->layers, TABLE_INDEX,
                    (struct slice){key.bytes, INDEX_NAMES_BYTES},
                    (struct slice){key.bytes, INDEX_KEY_BYTES}, 1);
     const int rc = scan_next(&scan, &found, &value, fault);
-    uint64_t seq = rc == 1 ? index_position(found) : p->last_seq;
 
+    *seq = rc == 1 ? index_position(found) : *seq;
     scan_close(&scan);
     p->n_rows += SCAN_ROWS;
-    for (; rc >= 0 && seq > after && p->is_usable; seq = r.previous) {
+    return rc < 0 ? -1 : 0;
+}
+
+/* Lists the records from the next sample back to `after`. A reader who follows the end of the
+ * ledger is so near the player's last record that no scan pays. */
+static int fill(struct player_records *p, uint64_t after, struct fault *fault)
+{
+    uint64_t seq = p->last_seq;
+    struct record r;
+
+    if (seq - after > SCAN_ROWS && find_sample(p, after, &seq, fault) != 0) {
+        return -1;
+    }
+    for (; seq > after && p->is_usable; seq = r.previous) {
         if (state_record(p->state, seq, &r, fault) != 0) {
             return -1;
         }
@@ -48,7 +60,7 @@ static int fill(struct player_records *p, uint64_t after, struct fault *fault)
         bytes_append_u64(&p->seqs, seq);
         p->n_rows++;
     }
-    return rc < 0 ? -1 : 0;
+    return 0;
 }
 
 static uint64_t oldest(const struct player_records *p)

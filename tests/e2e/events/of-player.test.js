@@ -47,3 +47,45 @@ test("a player's events are the same as in the whole feed, in the same order", a
     assert.equal(following?.id, all[all.findIndex((event) => event.id === id) + 1]?.id, `after ${type}`);
   }
 });
+
+/** The ledger stream's events up to the one whose id has the seq `last`, with or without data. */
+async function streamTo(last, query) {
+  const url = `${cluster.nodes[0].url}/v1/ledger/stream?${new URLSearchParams(query)}`;
+  const response = await fetch(url, { headers: { authorization: `Bearer ${cluster.keys.auditor}` }, signal: AbortSignal.timeout(60_000) });
+  let text = '';
+  for await (const chunk of response.body.pipeThrough(new TextDecoderStream())) {
+    text += chunk;
+    if (text.endsWith('\n\n') && text.includes(`id: ${last}-`)) break;
+  }
+  return text.split('\n\n').filter((event) => event.includes('\ndata: '));
+}
+
+test("a player's ledger stream has the entries of the whole stream, and then tells the ledger's end", async () => {
+  await cluster.addPlayer('late', '5');
+  const { seq: last } = await cluster.ok('auditor', 'GET', '/v1/ledger/position');
+  const all = (await streamTo(last, { from: 1 })).map((text) => ({ text, ...JSON.parse(text.split('\ndata: ')[1]) }));
+  assert.equal(all.length, last);
+  await Promise.all([['al', 1], ['bo', 1], ['late', 1], ['al', 1 + random.int(last)], ['al', last - 150], ['al', last], ['bo', 1, 'bet']].map(async ([player, from, type]) => {
+    const expected = all.filter((entry) => entry.player === player && entry.seq >= from && (!type || entry.type === type));
+    assert.deepEqual(await streamTo(last, { player, from, ...(type && { type }) }), expected.map(({ text }) => text), `${player} from ${from}`);
+  }));
+});
+
+test('filters lose no event among more audit events and entries than one step examines', async () => {
+  for (let turn = 0; turn < 2; turn++) {
+    const players = Array.from({ length: 1100 }, (_, i) => ({ id: `new${turn}-${i}`, currency: 'EUR', balance: '1', ...(i % 3 && { segment: `s${i % 3}` }) }));
+    await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+    await cluster.ok('platform', 'POST', '/v1/players/late/labels', { name: 'turn', value: `t${turn}`, since: `202${turn}-01-01T00:00:00Z` });
+  }
+  const all = await eventsOf(cluster, { limit: 1000 });
+  const created = all.filter(({ type, data }) => type === 'player.created' && data.player.startsWith('new'));
+  assert.equal(created.length, 2200);
+  for (const event of all.filter((each) => playerOf(each)?.startsWith('new'))) {
+    const number = playerOf(event).split('-')[1] % 3;
+    assert.equal(event.segment ?? event.data.segment, number ? `s${number}` : undefined, event.id);
+  }
+  for (const player of ['late', 'new0-999', 'new1-1099']) assert.deepEqual(await eventsOf(cluster, { player }), all.filter((event) => playerOf(event) === player));
+  for (const type of ['player.labeled', 'approval.requested', 'withdrawal.expired']) {
+    assert.deepEqual(await eventsOf(cluster, { type }), all.filter((event) => event.type === type), type);
+  }
+});
