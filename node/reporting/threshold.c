@@ -66,10 +66,10 @@ static void read_changes(const struct player_scan *scan, struct series *series,
 {
     enum threshold_measure measure = scan->query->threshold.measure;
 
-    while (series->bucket >= MAX(first_bucket, 0)) {
+    for (bool continues = false; series->bucket >= MAX(first_bucket, 0); continues = true) {
         struct change change = {measured(measure, &series->totals), series->bucket};
 
-        series_rewind(scan->db, series, series->bucket);
+        series_step_back(scan->db, series, continues);
         change.minor -= measured(measure, &series->totals);
         if (scan->query->conversion != NULL) {
             change.minor = convert(scan, &series->key, change.minor, change.bucket * BUCKET_MS);

@@ -169,6 +169,10 @@ void series_retire(struct database *db, int64_t previous_ms);
  * history may not be written yet. */
 void series_rewind(struct database *db, struct series *series, int64_t bucket);
 
+/* series_rewind to the start of the series' own bucket. Successive steps of one series share a
+ * search: `continues` says that the last call was for this series, and left it as it is now. */
+void series_step_back(struct database *db, struct series *series, bool continues);
+
 /* --- events.c --- */
 
 /* One row of the exceptions report. A hold expires without a ledger entry, so a pending withdrawal

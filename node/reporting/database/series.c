@@ -298,3 +298,34 @@ void series_rewind(struct database *db, struct series *series, int64_t bucket)
     series->bucket = -1;
     series->totals = (struct sums){0};
 }
+
+/* Reads the walk's next row, if that holds the totals which the series' bucket has replaced. */
+static bool read_replaced(struct database *db, sqlite3_stmt *walk, struct series *series)
+{
+    if (!sql_step(db, walk) || sqlite3_column_int64(walk, 3) != place_of(series, series->bucket)) {
+        return false;
+    }
+    read_totals(db, walk, series);
+    return true;
+}
+
+/* A walk covers the series' rows in one era. */
+void series_step_back(struct database *db, struct series *series, bool continues)
+{
+    static const char sql[] = "SELECT ?, bucket, totals, place FROM history "
+                              "WHERE place BETWEEN ? AND ? ORDER BY place DESC";
+    const int64_t bucket = series->bucket;
+    const int64_t era_start = bucket - bucket % HISTORY_ERA_BUCKETS;
+    const bool has_history = bucket > series->first_bucket;
+
+    if (has_history && continues && read_replaced(db, sql_statement(db, sql), series)) {
+        return;
+    }
+    if (!has_history ||
+        !read_replaced(db,
+                       sql_bind(db, sql, "iii", series->id, place_of(series, era_start),
+                                place_of(series, bucket)),
+                       series)) {
+        series_rewind(db, series, bucket);
+    }
+}
