@@ -46,6 +46,9 @@ struct ctl_command {
 const char *ctl_option(const struct ctl *ctl, const char *name);
 /* The file that --output names, or NULL for standard output: the option is absent or "-". */
 const char *ctl_output_file(const struct ctl *ctl);
+/* Whether --json chooses the format of what is written to `file` (NULL: standard output). --json
+ * replaces only a table, so --format and a name that ends in .csv or .xlsx come first. */
+bool ctl_json_is_format(const struct ctl *ctl, const char *file);
 /* The value of the index-th occurrence of a repeatable option, or NULL. */
 const char *ctl_option_at(const struct ctl *ctl, const char *name, size_t index);
 /* Appends an option to a path as the parameter of the same name, if it was given. */

@@ -2,6 +2,7 @@
 #include "cluster-config/ctl/cli/command.h"
 
 #include <string.h>
+#include <strings.h>
 
 const char *ctl_option_at(const struct ctl *ctl, const char *name, size_t index)
 {
@@ -48,4 +49,14 @@ const char *ctl_output_file(const struct ctl *ctl)
     const char *file = ctl_option(ctl, "output");
 
     return file != NULL && strcmp(file, "-") == 0 ? NULL : file;
+}
+
+bool ctl_json_is_format(const struct ctl *ctl, const char *file)
+{
+    const char *format = ctl_option(ctl, "format");
+    const char *extension = file != NULL ? strrchr(file, '.') : NULL;
+    const bool is_sheet = extension != NULL && (strcasecmp(extension, ".csv") == 0 ||
+                                                strcasecmp(extension, ".xlsx") == 0);
+
+    return ctl->options.json && !is_sheet && (format == NULL || strcasecmp(format, "table") == 0);
 }

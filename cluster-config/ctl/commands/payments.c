@@ -48,7 +48,7 @@ static enum format format_named(const char *name)
 
 static int choose_format(struct listing *l, const char *file)
 {
-    const char *name = l->ctl->options.json ? "json" : ctl_option(l->ctl, "format");
+    const char *name = ctl_json_is_format(l->ctl, file) ? "json" : ctl_option(l->ctl, "format");
     const char *extension = file == NULL ? NULL : strrchr(file, '.');
 
     l->format = extension == NULL ? FORMAT_TABLE : format_named(extension + 1);

@@ -49,3 +49,17 @@ test('a link to standard output stays, and gets only the data, even if that outp
   assert.ok(lstatSync(cluster.path('stdout')).isSymbolicLink());
   assert.match(readFileSync(cluster.path('redirected'), 'utf8'), /^player,.*\r?\nann,.*\r?\n$/);
 });
+
+test("--json replaces a table, but neither --format nor the format of a file's name", async () => {
+  for (const [i, command] of ['report players --output', 'payments --output', 'export', 'reconcile --gateway bank statement.csv --output'].entries()) {
+    await bash(`florinctl ${command} plain${i}.csv; florinctl --json ${command} json${i}.csv`);
+    assert.equal(readFileSync(cluster.path(`json${i}.csv`), 'utf8'), readFileSync(cluster.path(`plain${i}.csv`), 'utf8'), command);
+    const { code } = await bash(`florinctl --json ${command} json${i}.xlsx`);
+    if (/^(payments|export)/.test(command)) assert.deepEqual([code, existsSync(cluster.path(`json${i}.xlsx`))], [2, false], command);
+    else assert.match(readFileSync(cluster.path(`json${i}.xlsx`), 'latin1'), /^PK/, command);
+  }
+  for (const [i, command] of ['report players', 'payments', 'export'].entries()) {
+    assert.match((await bash(`florinctl --json ${command} --format csv`)).stdout, /^\w+,/, command);
+    assert.match((await bash(`florinctl --json ${command} --output result${i}.txt && cat result${i}.txt`)).stdout, /^{/, command);
+  }
+});
