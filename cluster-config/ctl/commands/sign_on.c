@@ -57,7 +57,8 @@ static int finish(struct ctl *ctl, const char *redirect_uri, const json_t *start
                   "Open this in a browser and log in:\n\n%s\n\nThen paste the address that the "
                   "browser ends at, even if it shows no page: ",
                   ctl_text(started, "url"));
-    struct slice address = slice_trimmed(slice_of(fgets(line, sizeof line, stdin)));
+    line[fgets(line, sizeof line, stdin) != NULL ? strcspn(line, "\r\n") : 0] = '\0';
+    struct slice address = slice_trimmed(slice_of(line));
 
     if (!copy_parameter(address, "code", body) || !copy_parameter(address, "state", body)) {
         json_decref(body);

@@ -206,12 +206,14 @@ test('florinctl signs on and out', async () => {
   const [florinctl, env] = [`${BUILD}/florinctl`, { FLORIN_ENDPOINTS: otherUrl }];
   const args = ['sign-on', 'http://127.0.0.1/console/'];
   assert.match((await run(florinctl, args, { env, input: 'x?code=\n' })).stderr, /code and a state/);
+  assert.match((await run(florinctl, args, { env, input: 'x?state=s#&code=c\n' })).stderr, /code and a state/);
   const input = 'x?state=s&error=access_denied&error_description=Not+assigned%21\n';
-  assert.match((await run(florinctl, args, { env, input })).stderr, /\(access_denied\): Not assigned!/);
+  assert.match((await run(florinctl, args, { env, input })).stderr, /\(access_denied\): Not assigned!\n$/);
+  assert.match((await run(florinctl, args, { env, input: 'x?error=access_denied\n' })).stderr, /\(access_denied\)\n$/);
   const child = spawn(florinctl, args, { env });
   const [prompt] = await once(child.stderr, 'data');
   const { code, state } = await idp.authorize({ url: /http\S+/.exec(prompt)[0] }, 'anna');
-  child.stdin.end(` ${args[1]}?${new URLSearchParams({ code, state })}#\r\n`);
+  child.stdin.end(` ${args[1]}?${new URLSearchParams({ code, state })} \r\n`);
   const credential = (await child.stdout.toArray()).join('').trim();
   assert.deepEqual(await statuses({ credential }), [200, 200]);
   assert.equal((await run(florinctl, ['sign-out'], { env: { ...env, FLORIN_KEY: credential } })).code, 0);
