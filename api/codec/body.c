@@ -39,21 +39,31 @@ struct reader {
     struct builder builder;
     yajl_handle yajl;
     bool foreign;
-    size_t end; /* behind the outermost list or map; 0 before */
+    size_t end;        /* behind the outermost value, unless that is a number; 0 before */
+    size_t number_len; /* of the last number */
 };
+
+/* Follows each value, whose last byte yajl has just read. */
+static int note_end(struct reader *r, int built)
+{
+    if (built == 0 && r->builder.depth == 0) {
+        r->end = yajl_get_bytes_consumed(r->yajl);
+    }
+    return built == 0;
+}
 
 static int on_null(void *context)
 {
     struct reader *r = context;
 
-    return builder_null(&r->builder) == 0;
+    return note_end(r, builder_null(&r->builder));
 }
 
 static int on_bool(void *context, int v)
 {
     struct reader *r = context;
 
-    return builder_bool(&r->builder, v != 0) == 0;
+    return note_end(r, builder_bool(&r->builder, v != 0));
 }
 
 static bool is_integer(const char *text, size_t len)
@@ -75,6 +85,7 @@ static int on_number(void *context, const char *text, size_t len)
     int64_t v = 0;
     size_t i;
 
+    r->number_len = len;
     if (!is_integer(text, len)) {
         return builder_real(&r->builder, (struct slice){text, len}) == 0;
     }
@@ -92,7 +103,7 @@ static int on_text(void *context, const unsigned char *text, size_t len)
 {
     struct reader *r = context;
 
-    return builder_text(&r->builder, (struct slice){(const char *)text, len}) == 0;
+    return note_end(r, builder_text(&r->builder, (struct slice){(const char *)text, len}));
 }
 
 static int on_key(void *context, const unsigned char *key, size_t len)
@@ -120,13 +131,7 @@ static int on_end(void *context)
 {
     struct reader *r = context;
 
-    if (builder_close(&r->builder) != 0) {
-        return 0;
-    }
-    if (r->builder.depth == 0) {
-        r->end = yajl_get_bytes_consumed(r->yajl);
-    }
-    return 1;
+    return note_end(r, builder_close(&r->builder));
 }
 
 static const yajl_callbacks events = {
@@ -220,6 +225,17 @@ static int check_behind(struct slice body, size_t end, struct problem *problem)
     return 0;
 }
 
+/* Behind the number of `len` bytes with which the body begins. */
+static size_t number_end(struct slice body, size_t len)
+{
+    size_t start = 0;
+
+    while (start < body.len && strchr(" \t\r\n", body.base[start]) != NULL) {
+        start++;
+    }
+    return start + len;
+}
+
 static int refuse_by_yajl(struct reader *r, struct slice body, struct problem *problem)
 {
     size_t offset = yajl_get_bytes_consumed(r->yajl);
@@ -255,9 +271,9 @@ static int parse_json(struct slice body, bool foreign, unsigned values_max, stru
                      : refuse_by_yajl(&r, body, problem);
     } else if (r.end != 0) {
         result = check_behind(body, r.end, problem);
-    } else { /* no list and no map: a number's end is known only when no more comes */
+    } else { /* a number's end is known only when no more comes */
         result = yajl_complete_parse(r.yajl) == yajl_status_ok
-                     ? 0
+                     ? check_behind(body, number_end(body, r.number_len), problem)
                      : refuse(body, body.len, "unexpected end of input", problem);
     }
     yajl_free(r.yajl);

@@ -67,7 +67,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (body_parse_response(text, VALUES_MAX, &tree, &problem) != 0) {
         return 0;
     }
-    if (value_is(tree.root, VALUE_MAP) && !has_real(tree.root)) { /* only an object is a page */
+    if (!has_real(tree.root)) {
         check_text(text, tree.root);
     }
     for (const struct value *v = value_first(value_first(tree.root)); v != NULL; v = v->next) {

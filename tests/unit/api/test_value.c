@@ -565,6 +565,28 @@ static void what_is_no_map_has_no_members(void **state)
     assert_false(value_is(NULL, VALUE_NULL));
 }
 
+static void nothing_follows_a_response_of_any_kind(void **state)
+{
+    static const char *const values[] = {"\"\"", " \"a\"", "null", "true", "\n12", "-1.5e3", "[]"};
+    static const char *const tails[] = {"", " \r\n", "\"", " \"a", " 1", "-", " tr", "x"};
+    struct problem problem;
+    struct tree tree;
+    char text[32];
+
+    (void)state;
+    for (size_t v = 0; v < sizeof values / sizeof *values; v++) {
+        for (size_t t = 0; t < sizeof tails / sizeof *tails; t++) {
+            snprintf(text, sizeof text, "%s%s", values[v], tails[t]);
+            tree_init(&tree);
+            if ((body_parse_response(slice_of(text), VALUES_MAX, &tree, &problem) == 0) !=
+                (t < 2)) {
+                fail_msg("wrong verdict on %s", text);
+            }
+            tree_release(&tree);
+        }
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -580,6 +602,7 @@ int main(void)
         cmocka_unit_test(keys_of_large_maps_are_compared),
         cmocka_unit_test(texts_lie_in_the_body_where_they_can),
         cmocka_unit_test(what_is_no_map_has_no_members),
+        cmocka_unit_test(nothing_follows_a_response_of_any_kind),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
