@@ -557,6 +557,30 @@ static void renewing_needs_no_leader(void **state)
     expect("renew", HOME(""), "{'name':'h','shard':'home'}", "No host with a node answers");
 }
 
+/* A seed that is refused at once leads the fuzzer nowhere. The seed last-id is about its refusal.
+ */
+static void the_fuzz_seeds_reach_a_plan(void **state)
+{
+    static const char *const seeds[] = {"founding", "joining", "replacing", "restore",
+                                        "restore-repeated"};
+    char path[128];
+
+    (void)state;
+    for (size_t i = 0; i < sizeof seeds / sizeof *seeds; i++) {
+        snprintf(path, sizeof path, "tests/fuzz/corpus/fuzz_deployment/%s", seeds[i]);
+        json_t *facts = json_load_file(path, 0, NULL);
+
+        assert_non_null(facts);
+        json_t *plan = deployment_plan(facts);
+
+        if (json_object_size(json_object_get(plan, "nodes")) == 0) {
+            fail_msg("%s: %s", path, json_dumps(plan, 0));
+        }
+        json_decref(plan);
+        json_decref(facts);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -575,6 +599,7 @@ int main(void)
         cmocka_unit_test(an_archiver_runs_on_one_host_unless_it_was_disabled),
         cmocka_unit_test(a_repeated_replace_must_name_the_same_lost_host),
         cmocka_unit_test(renewing_needs_no_leader),
+        cmocka_unit_test(the_fuzz_seeds_reach_a_plan),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);
