@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
-import { startCluster } from '../support/cluster.js';
+import { BUILD, startCluster } from '../support/cluster.js';
 import { startRelay } from '../support/relay.js';
+import { run } from '../support/util.js';
 import { book } from './support.js';
 
 const cluster = await startCluster({ nodes: 1 });
@@ -65,5 +66,16 @@ test('a page that is changed, ambiguous or cut off does not verify', async (t) =
     const { code, stderr } = await cluster.ctl('ledger', '--verify', '--endpoints', relay.url);
     assert.notEqual(code, 0, String(from));
     assert.match(stderr, message);
+  }
+});
+
+test('a failure of the temporary files is neither a broken ledger nor a result', async () => {
+  const env = { ...cluster.env, FLORIN_KEY: cluster.keys.operator };
+  // Enough that the sorters leave memory, which takes 4 MiB.
+  await book(cluster, 150_000, (i) => ({ type: 'win', id: `w${i}`, player: 'alice', currency: 'EUR', amount: '0' }));
+  for (const command of ['ledger --verify', 'ledger compare told.jsonl']) {
+    const { code, stdout, stderr } = await run('bash', ['--norc', '-c', `trap '' XFSZ; ulimit -f 1; exec ${BUILD}/florinctl --json ${command}`], { cwd: cluster.dir, env });
+    assert.match(stderr, /temporary files: .*free space or set TMPDIR/, command);
+    assert.deepEqual([code, stdout], [3, ''], command);
   }
 });

@@ -169,6 +169,24 @@ test('a waiver ends a deadlock, and a payout that staff have booked is not debit
   assert.equal(JSON.parse(stdout).summary.matched, 1, 'the overdraft is not part of the stake');
 });
 
+test('a rejected transaction is listed behind more resolved ones than a page examines', async (t) => {
+  const cluster = await startCluster({ nodes: 1, config: CONFIG });
+  t.after(() => cluster.stop());
+  for (const player of ['ann', 'bob']) await cluster.addPlayer(player, '1');
+  await backUp(cluster);
+  await restore(cluster);
+  await cluster.ctlOk('cluster', 'open', '--resend');
+  const send = (transactions) => cluster.ok('provider', 'POST', '/v1/batches', { transactions });
+  const bets = Array.from({ length: 2000 }, (_, i) => ({ type: 'bet', ...money(`b${i}`, 'ann', '2') }));
+  await send([...bets, { type: 'bet', ...money('last', 'bob', '2') }]);
+  await cluster.ok('gateway', 'POST', '/v1/deposits', payment('funds', 'ann', '4000'));
+  await send(bets);
+
+  const { transactions, next } = await cluster.ok('operator', 'GET', '/v1/cluster/rejected');
+  assert.deepEqual([transactions, next], [[], 2001]);
+  assert.deepEqual((await rejected(cluster)).map(({ id }) => id), ['last']);
+});
+
 test('a paid withdrawal is booked, a new one waits, and force opens', async (t) => {
   const cluster = await startCluster({ nodes: 1, config: CONFIG });
   t.after(() => cluster.stop());

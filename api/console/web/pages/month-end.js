@@ -142,6 +142,19 @@ function tieOutCards(books, query) {
 }
 
 /**
+ * A request scans a bounded number of rows, so its page can be short or empty although more follow.
+ * @param {Reader} read
+ */
+async function readQueue(read) {
+  let { items, next } = await read(QUEUE_ROWS);
+  while (next != null && items.length < QUEUE_ROWS) {
+    const page = await read(QUEUE_ROWS - items.length, { after: next });
+    [items, next] = [[...items, ...page.items], page.next];
+  }
+  return { items, next };
+}
+
+/**
  * Includes what is left over from earlier months. Payments and approvals are of all segments.
  * @param {Params} query
  * @returns {Promise<{title: string, address: string, count: string}[]>}
@@ -149,7 +162,7 @@ function tieOutCards(books, query) {
 async function readOpenItems(query) {
   const end = endOfDay(query.to, query.tz);
   /** @type {(title: string, address: string, read: Reader, time: string) => Promise<any>} */
-  const queue = (title, address, read, time) => read(QUEUE_ROWS).then(({ items, next }) =>
+  const queue = (title, address, read, time) => readQueue(read).then(({ items, next }) =>
     ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }));
   const items = [];
   const known = await knownKinds([...OPEN_ITEMS, ...ITEMS_TO_CHECK].map(([kind]) => kind));
