@@ -24,7 +24,7 @@
  * @property {boolean} [once] Has one trial, however cheap it is.
  * @property {number} [shards] The least number of shards.
  * @property {number} [exit] A command's exit code, if not 0.
- * @property {boolean} [plain] A command gets no --json, which would override the format of its answer.
+ * @property {boolean} [plain] A command gets no --json.
  * @property {string} [goal] The name under which goals.js finds the case.
  */
 

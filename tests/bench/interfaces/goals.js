@@ -11,8 +11,10 @@ const MAX_SLICE_MS = 5;
 /** A goal judges each case that has its name in `goal`. `against` names the case that it is compared with. */
 export const GOALS = [
   { name: 'events', against: 'ledger', measure: 'CPU time, against the whole ledger', max: 0.05, of: ({ large }, other) => totalMs(large) / totalMs(other.large) },
-  { name: 'client', measure: "the client's CPU time, against the nodes'", max: 5, of: ({ large }) => large.clientMs / large.nodesMs },
+  ...['client', 'verify'].map((name) => ({ name, measure: "the client's CPU time, against the nodes'", max: 5, of: ({ large }) => large.clientMs / large.nodesMs })),
   { name: 'client', measure: "the client's memory, large against small", max: 1.5, of: ({ small, large }) => large.clientMiB / small.clientMiB },
+  // The verifier must hold every account, and the large ledger has ten times the players.
+  { name: 'longer', against: 'verify', measure: "the client's memory, against half the entries", max: 1.1, of: ({ large }, other) => large.clientMiB / other.large.clientMiB },
   { name: 'list', against: 'players', measure: 'CPU time, against players as CSV', max: 3, of: ({ large }, other) => totalMs(large) / totalMs(other.large) },
   { name: 'row', measure: 'CPU time, large against small', max: 2, of: ({ small, large }) => totalMs(large) / totalMs(small) },
 ];

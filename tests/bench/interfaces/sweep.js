@@ -1,6 +1,6 @@
 // Runs the cases on a site, and takes the median of each one's trials.
 import { median } from '../reports/support.js';
-import books from './cases/books.js';
+import books, { LONGER } from './cases/books.js';
 import cluster from './cases/cluster.js';
 import pages from './cases/console.js';
 import lookups from './cases/lookups.js';
@@ -21,6 +21,7 @@ const BUDGET_MS = 400;
 export const CASES = [
   ...[lookups, reports, pages, books].flat(2).map((each) => ({ ...each, reads: true })),
   ...[money, players, setup, cluster].flat(2),
+  LONGER,
 ];
 
 /** @type {(cost: Cost) => number} The CPU time of Florin's own programs. */

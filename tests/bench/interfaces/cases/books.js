@@ -1,6 +1,7 @@
 // Reads of the ledger itself: pages, events, exports, verification and backups.
 import assert from 'node:assert/strict';
 
+import { book } from '../../../e2e/files/support.js';
 import { alike, api, ctl } from '../case.js';
 import { DAYS } from '../history.js';
 import { command } from '../situations.js';
@@ -30,6 +31,19 @@ async function newest(trial) {
   return { newest: id };
 }
 
+/** Doubles each shard's entries, with one new player. @type {import('../case.js').Step} */
+async function doubled({ site: { home }, name, values: { last } }) {
+  for (const [shard, entries] of Object.entries(last)) {
+    const player = `${name}-${shard}`;
+    await home.ok('platform', 'POST', '/v1/players', { id: player, shard });
+    await book(home, entries, (i) => ({ type: 'win', id: `${player}-${i}`, player, currency: 'EUR', amount: '0' }), 'studio1');
+  }
+}
+
+/** It makes the ledger longer, so no other case may follow. */
+export const LONGER = ctl('ledger --verify --shard {shard}',
+  { ...WHOLE, note: 'twice the entries', once: true, given: [doubled], shows: '"verified":true', goal: 'longer' });
+
 export default [
   alike({ who: 'operator', shows: '"seq":1,' }, api('GET /v1/ledger?shard=home'), ctl('ledger --from 1 --shard home')),
   api('GET /v1/ledger?shard={shard}&limit=1000', { ...everyEntry, note: 'all pages', pages: ENTRIES, goal: 'ledger' }),
@@ -47,7 +61,7 @@ export default [
   ctl('export --postgres {postgres} --schema @ --shard {shard}', { ...inPostgres('SELECT count(*) FROM @.entries', ({ entries }) => entries), goal: 'client' }),
   ctl('export --totals --postgres {postgres} --schema @ --shard {shard}',
     { ...inPostgres('SELECT count(*) FROM @.player_labels', ({ players }) => players), goal: 'client' }),
-  ctl('ledger --verify --shard {shard}', { ...WHOLE, shows: '"verified":true', goal: 'client' }),
+  ctl('ledger --verify --shard {shard}', { ...WHOLE, shows: '"verified":true', goal: 'verify' }),
   alike({ who: 'operator', note: 'the last tenth' },
     ctl('ledger save @.tail --from {tenth} --shard {shard}', { given: [lastTenth], output: '@.tail', shows: 'sample-bet' }),
     ctl('ledger compare @.tail --shard {shard}',
