@@ -16,7 +16,7 @@ statemachine   base types store store/lmdb state rules '"$features"' . queries v
 consensus      os . gate log peer membership snapshot raft replica
 api            files codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
-cluster-config config|os site|pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/dialect_test|ctl/archive|ctl/files|ctl/report|ctl/deployment|ctl/export ctl/publish ctl/commands ctl
+cluster-config config|os site|pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/dialect_test|ctl/backup|ctl/files|ctl/report|ctl/deployment|exporter archiver|publisher ctl/commands ctl
 jepsen         history checks html power names runner .'
 
 # All that the files under a prefix may include from outside it. The longest prefix applies.

@@ -1,7 +1,7 @@
 /* The publisher's reader of a page on any bytes. Each accepted event is an object within them. */
 #include <stdlib.h>
 
-#include "cluster-config/ctl/publish/page.h"
+#include "cluster-config/publisher/page.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

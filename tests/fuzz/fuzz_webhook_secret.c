@@ -1,7 +1,7 @@
 /* The parser of webhook secrets on any bytes. Accepted keys must be within bounds, and sign. */
 #include <stdlib.h>
 
-#include "cluster-config/ctl/publish/webhook_secret.h"
+#include "cluster-config/publisher/webhook_secret.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <cmocka.h>
 
-#include "cluster-config/ctl/publish/page.h"
+#include "cluster-config/publisher/page.h"
 
 #define FIRST                                                                                      \
     "{\"id\":\"evt_1\",\"type\":\"transaction.bet\",\"timestamp\":\"2026-03-01T09:30:00.000Z\","   \
