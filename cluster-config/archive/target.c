@@ -13,7 +13,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "api/files/csv/date.h"
+#include "statemachine/files/csv/date.h"
 
 bool archive_options_given(const struct archive_options *o)
 {

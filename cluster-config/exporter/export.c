@@ -16,7 +16,7 @@
 #include <strings.h>
 #include <unistd.h>
 
-#include "api/files/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 #include "cluster-config/ctl/base/json_text.h"
 
 static void append_cells(const struct export_feed *feed, struct bytes *out,

@@ -14,7 +14,7 @@
 
 #include "cluster-config/verify/ledger_json.h"
 #include "cluster-config/ctl/cli/period.h"
-#include "api/files/period.h"
+#include "statemachine/files/period.h"
 
 enum { POLL_MS = 250, LIST_SHARDS_MS = 5000 };
 

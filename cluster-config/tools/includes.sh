@@ -12,9 +12,9 @@ features+=' features/settle rules/legacy/settle features/merge'
 # folder belongs to the layer above it unless it is listed. Under "NAME/*", every subfolder is a
 # layer of its own that may include NAME but no sibling. From outside, a feature has one header.
 layers='
-statemachine   base types store store/lmdb state rules '"$features"' . queries verify
+statemachine   base files|types store store/lmdb state rules '"$features"' . queries verify
 consensus      os . gate log peer membership snapshot raft replica
-api            files codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
+api            codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
 cluster-config config|os site|pki verify archive ctl/base ctl/client ctl/cli ctl/provider ctl/shard ctl/dialect ctl/dialect_test|ctl/backup|ctl/files|ctl/report|ctl/deployment|exporter archiver|publisher ctl/commands ctl
 jepsen         history checks html power names runner .'
@@ -24,12 +24,12 @@ wallet='statemachine/base/ statemachine/types/ statemachine/machine.h statemachi
 wallet+=' statemachine/log_page.h statemachine/divergence.h'
 imports="
 statemachine/
+statemachine/files/ statemachine/base/ statemachine/files/
 statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
-api/                $wallet consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
-api/files/          statemachine/base/
-cluster-config/     $wallet api/files/ api/http/resolve.h api/codec/writer.h api/codec/value.h api/codec/body.h api/tls/certificate_path.h
-cluster-config/archive/ $wallet api/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
+api/                $wallet statemachine/files/ consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
+cluster-config/     $wallet statemachine/files/ api/http/resolve.h api/codec/writer.h api/codec/value.h api/codec/body.h api/tls/certificate_path.h
+cluster-config/archive/ $wallet statemachine/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 cluster-config/site/ $wallet consensus/os/monotonic.h cluster-config/config/ cluster-config/os/ cluster-config/site/
 node/               statemachine/ consensus/ api/ cluster-config/config/ cluster-config/archive/
 jepsen/             $wallet api/codec/body.h cluster-config/verify/ cluster-config/ctl/provider/ tests/cluster/ tests/model/"
@@ -61,6 +61,7 @@ grep -rnE --include='*.[ch]' "^\s*#\s*include\s*(\"|<($own)/)" "${tops[@]}" |
         if (top_of(file) != top_of(target)) return 1
         from = layer_of(file)
         to = layer_of(target)
+        if (to == "statemachine/files" && from != to) return 0 # a library for the other top folders
         if (from != to && to ~ /features/ && target != to "/" substr(to, length(parent(to)) + 2) ".h") return 0
         if (from != to) return (to in rank) && rank[to] < rank[from]
         if (!(from in isolated)) return 1

@@ -44,11 +44,11 @@ fi
 violations=$(cluster-config/tools/includes.sh) || found "forbidden includes:"$'\n'"$violations"
 
 # --- each foreign library stays in the rooms that are built around it.
-# HEADER, then the rooms that may include it.
+# HEADER, then the folders that may include it.
 mapfile -t foreign < <(grep -HnE '#[[:space:]]*include[[:space:]]+<' $(below '*.[ch]' $rooms))
 while read -r header allowed; do
     for line in "${foreign[@]}"; do
-        if [[ $line == *"<$header"* && " $allowed " != *" ${line%%/*} "* ]]; then
+        if [[ $line == *"<$header"* && ! $line =~ ^(${allowed// /|})/ ]]; then
             found "$line: $header belongs to: $allowed"
         fi
     done
@@ -65,8 +65,8 @@ jose/ api
 openssl/ api consensus cluster-config
 isa-l statemachine
 systemd/ node
-sqlite3.h node api
-csv.h api
+sqlite3.h node statemachine/files
+csv.h statemachine/files
 xlsxwriter.h api
 postgresql/ cluster-config
 zstd.h cluster-config

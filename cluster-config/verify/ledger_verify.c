@@ -9,7 +9,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "api/files/sorter.h"
+#include "statemachine/files/sorter.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/types/misstated.h"
 #include "statemachine/types/money.h"

@@ -9,7 +9,7 @@
  * all balances add up to zero.
  *
  * Memory holds a balance for each account and currency, and a tally for each bonus. Each record's
- * id is hashed, and goes to temporary files (api/files/sorter.h). */
+ * id is hashed, and goes to temporary files (statemachine/files/sorter.h). */
 #ifndef FLORIN_LEDGER_VERIFY_H
 #define FLORIN_LEDGER_VERIFY_H
 

@@ -12,8 +12,8 @@
 
 #include <ctype.h>
 
-#include "api/files/csv/table.h"
-#include "api/files/sorter.h"
+#include "statemachine/files/csv/table.h"
+#include "statemachine/files/sorter.h"
 
 static const struct {
     const char *name;

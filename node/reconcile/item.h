@@ -4,7 +4,7 @@
 #ifndef FLORIN_RECONCILE_ITEM_H
 #define FLORIN_RECONCILE_ITEM_H
 
-#include "api/files/csv/number.h"
+#include "statemachine/files/csv/number.h"
 #include "api/backend/movement.h"
 #include "statemachine/types/record.h"
 

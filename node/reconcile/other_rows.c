@@ -5,7 +5,7 @@
 #define _GNU_SOURCE /* strcasestr */
 #include <inttypes.h>
 
-#include "api/files/csv/other_headers.h"
+#include "statemachine/files/csv/other_headers.h"
 #include "node/reconcile/statement.h"
 
 static const char digits[] = "0123456789";

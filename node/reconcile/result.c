@@ -12,7 +12,7 @@
 #include "node/reconcile/run.h"
 
 #include "api/codec/time.h"
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "statemachine/types/staff/reconciliation.h"
 
 /* Returns the currency's totals, and adds them if they are new. The result is valid until the next

@@ -3,7 +3,7 @@
 #ifndef FLORIN_RECONCILE_RUN_H
 #define FLORIN_RECONCILE_RUN_H
 
-#include "api/files/sorter.h"
+#include "statemachine/files/sorter.h"
 #include "node/reconcile/statement.h"
 
 enum finding {

@@ -10,7 +10,7 @@
 #ifndef FLORIN_RECONCILE_STATEMENT_H
 #define FLORIN_RECONCILE_STATEMENT_H
 
-#include "api/files/csv/unread.h"
+#include "statemachine/files/csv/unread.h"
 #include "node/reconcile/settings.h"
 
 enum { STATEMENT_ZONES_MAX = 32, STATEMENT_SCALES_MAX = 64 };

@@ -1,7 +1,7 @@
 /* The parsers of one cell of a table, on any bytes; much faster than through a whole file. */
 #include <assert.h>
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -2,7 +2,7 @@
 #include <ctype.h>
 #include <stdio.h>
 
-#include "api/files/period.h"
+#include "statemachine/files/period.h"
 #include "api/request/parameters.h"
 #include "api/v1/rates/rates.h"
 

@@ -3,9 +3,9 @@
  * file is complete before the response begins, so a failure gives an error and not a short file. */
 #include "api/v1/reconcile/differences.h"
 
-#include "api/files/csv/table.h"
-#include "api/files/csv_cell.h"
-#include "api/files/scratch.h"
+#include "statemachine/files/csv/table.h"
+#include "statemachine/files/csv_cell.h"
+#include "statemachine/files/scratch.h"
 #include "api/v1/xlsx.h"
 
 enum { BLOCK_BYTES = 16 << 10 };

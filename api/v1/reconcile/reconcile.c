@@ -21,7 +21,7 @@
 #include <strings.h>
 
 #include "api/dialect/endpoints.h"
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "api/request/parameters.h"
 #include "api/request/route.h"
 #include "api/request/submit.h"

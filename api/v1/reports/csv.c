@@ -1,6 +1,6 @@
 /* A whole report as CSV (RFC 4180). */
-#include "api/files/csv_cell.h"
-#include "api/files/scratch.h"
+#include "statemachine/files/csv_cell.h"
+#include "statemachine/files/scratch.h"
 #include "api/v1/reports/output.h"
 
 enum { PIECE_BYTES = 64 << 10 };

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 
 #include "api/codec/time.h"
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "api/v1/reports/output.h"
 
 _Static_assert((int)REPORT_COLUMNS_MAX <= XLSX_COLUMNS_MAX, "a workbook takes every column");

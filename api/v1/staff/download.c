@@ -5,14 +5,14 @@
  * checked between pages, so a file can exceed them by one page.
  *
  * The pages are separate reads, so the file is no snapshot. Every cell is guarded against being run
- * as a formula (api/files/csv_cell.h), because it may hold a player's text. That also gives a
- * negative number a leading apostrophe. */
+ * as a formula (statemachine/files/csv_cell.h), because it may hold a player's text. That also
+ * gives a negative number a leading apostrophe. */
 #include "api/v1/staff/download.h"
 
 #include <stdio.h>
 
 #include "api/codec/time.h"
-#include "api/files/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 
 int download_is_wanted(struct exchange *x, const char *format, bool *wanted)
 {

@@ -18,7 +18,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "statemachine/base/directory.h"
 
 #define ENDING ".partial"

@@ -8,7 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "api/files/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "statemachine/base/zone.h"

@@ -1,5 +1,5 @@
 /* Saved reconciliations. `florinctl reconcile --save` creates them. */
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/result.h"

@@ -2,7 +2,7 @@
 #ifndef FLORIN_CTL_INPUT_H
 #define FLORIN_CTL_INPUT_H
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 #include "cluster-config/ctl/cli/command.h"
 
 /* The options that the imports of players and transactions share with `florinctl reconcile`. */

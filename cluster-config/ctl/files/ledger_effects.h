@@ -9,7 +9,7 @@
 #include <jansson.h>
 
 #include "api/codec/value.h"
-#include "api/files/sorter.h"
+#include "statemachine/files/sorter.h"
 
 /* Starts as all zeros. */
 struct ledger_effects {

@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 enum { RATES_FILE_MAX = 100000 }; /* a file with more rates to keep is refused */
 

@@ -4,8 +4,8 @@
 #include <ctype.h>
 #include <errno.h>
 
-#include "api/files/csv/table.h"
-#include "api/files/scratch.h"
+#include "statemachine/files/csv/table.h"
+#include "statemachine/files/scratch.h"
 #include "cluster-config/ctl/cli/period.h"
 #include "cluster-config/ctl/files/input.h"
 #include "cluster-config/ctl/files/result.h"

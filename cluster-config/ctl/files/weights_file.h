@@ -4,7 +4,7 @@
 
 #include <jansson.h>
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 #define PERCENT_RULE "a whole percentage from 0 to 100, such as 10 or 10%"
 

@@ -21,7 +21,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 
 /* Debian's own, because another Python on the PATH does not see Debian's packages. */
 #define PYTHON "/usr/bin/python3"

@@ -5,7 +5,7 @@
 Line N of the CSV is row N of the sheet, hidden or not. Amounts are the stored values, whatever the
 cell displays. Ids are as displayed, and FORMATTED gets "LINE COLUMN STORED" for each one that its
 format changes. "literal" accepts ids that a spreadsheet may have rounded. The marks MERGED,
-TEXT and UNCALCULATED are read by api/files/csv/.
+TEXT and UNCALCULATED are read by statemachine/files/csv/.
 
 Messages for the user go to standard error; the exit code is 0 or 1.
 """

@@ -4,7 +4,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "api/files/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 
 static void text_stays_text(void **state)
 {

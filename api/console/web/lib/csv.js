@@ -1,4 +1,4 @@
-// CSV that a spreadsheet can open safely, by the rules of api/files/csv_cell.c.
+// CSV that a spreadsheet can open safely, by the rules of statemachine/files/csv_cell.c.
 
 /**
  * Text that could run as a formula gets a leading apostrophe, and so does text that has one already.

@@ -10,7 +10,7 @@
 #ifndef FLORIN_CTL_PLAYER_FILE_H
 #define FLORIN_CTL_PLAYER_FILE_H
 
-#include "api/files/csv/units.h"
+#include "statemachine/files/csv/units.h"
 #include "cluster-config/ctl/files/input.h"
 
 enum {

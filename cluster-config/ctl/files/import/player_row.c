@@ -9,7 +9,7 @@
  * total, and only its currency and sum are read. */
 #include "cluster-config/ctl/files/import/player_file.h"
 
-#include "api/files/csv/headers.h"
+#include "statemachine/files/csv/headers.h"
 
 #define LIMIT(kind, period, adjective)                                                             \
     kind "_limit_" period "|" kind "_limit_" adjective "|" adjective "_" kind "_limit"

@@ -5,7 +5,7 @@
  * player has already is only counted, which lets a repeat finish an interrupted run quickly. */
 #include <inttypes.h>
 
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 #include "cluster-config/ctl/files/import/import.h"
 
 /* What a sort key says of a player, beside the bits 1 << enum restriction. */

@@ -17,7 +17,7 @@
 #include <ctype.h>
 #include <inttypes.h>
 
-#include "api/files/csv/headers.h"
+#include "statemachine/files/csv/headers.h"
 
 enum { BET, WIN, ROLLBACK, DEPOSIT, REFUND, CHARGEBACK, REVERSAL };
 

@@ -11,7 +11,7 @@
  * Trimming also applies inside quotation marks, and removes tabs and invisible characters such as
  * the no-break space. So two ids that differ only in such padding are read as the same id. A row
  * with too many columns or bytes ends the reading, and is never cut short. */
-#include "api/files/csv/reader.h"
+#include "statemachine/files/csv/reader.h"
 
 #include <csv.h>
 #include <ctype.h>

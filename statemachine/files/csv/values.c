@@ -13,7 +13,7 @@
  *
  * Otherwise the value is an error that names the option. A wrong guess could change an amount a
  * thousandfold, or end a self-exclusion early. */
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
 

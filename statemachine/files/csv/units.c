@@ -10,11 +10,11 @@
  * These checks cannot catch every wrong unit. Without a named unit, 3550 under the header `amount`
  * is read as 3550.00. In a column of cents, 35.00 counts as 35 cents, and is read as 0.35. */
 #define _GNU_SOURCE /* strcasestr */
-#include "api/files/csv/units.h"
+#include "statemachine/files/csv/units.h"
 
 #include <ctype.h>
 
-#include "api/files/csv/headers.h"
+#include "statemachine/files/csv/headers.h"
 
 enum { PLACES_MAX = 18 };
 

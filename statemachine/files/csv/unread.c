@@ -1,5 +1,5 @@
 /* Finds a table's unread columns; unread.h has the contract. */
-#include "api/files/csv/unread.h"
+#include "statemachine/files/csv/unread.h"
 
 #include "statemachine/base/utf8.h"
 

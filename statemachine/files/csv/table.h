@@ -16,10 +16,10 @@
 #ifndef FLORIN_CSV_TABLE_H
 #define FLORIN_CSV_TABLE_H
 
-#include "api/files/csv/date.h"
-#include "api/files/csv/narrow.h"
-#include "api/files/csv/number.h"
-#include "api/files/csv/reader.h"
+#include "statemachine/files/csv/date.h"
+#include "statemachine/files/csv/narrow.h"
+#include "statemachine/files/csv/number.h"
+#include "statemachine/files/csv/reader.h"
 
 enum { CSV_NO_COLUMN = -1, CSV_HEADER_SEARCH_ROWS = 50 };
 

@@ -7,7 +7,7 @@
  *
  * The apostrophe is part of the file, so a program that reads the file must remove it. Nothing else
  * is protected: a spreadsheet may still turn an id such as 007 into a number. */
-#include "api/files/csv_cell.h"
+#include "statemachine/files/csv_cell.h"
 
 static bool is_one_of(char c, const char *set)
 {

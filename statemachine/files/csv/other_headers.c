@@ -9,7 +9,7 @@
  * A row is taken for a second header if it has no number, shares a name with the header, and
  * consists mostly of column names. Without any digit, one shared name in a column that is not
  * ignored is enough. Any other header is left to the caller, as an invalid row. */
-#include "api/files/csv/other_headers.h"
+#include "statemachine/files/csv/other_headers.h"
 
 #include <inttypes.h>
 

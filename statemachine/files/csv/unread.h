@@ -6,7 +6,7 @@
 #ifndef FLORIN_CSV_UNREAD_H
 #define FLORIN_CSV_UNREAD_H
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 enum { CSV_LABEL_MAX = 64, CSV_EXAMPLE_MAX = 40 };
 

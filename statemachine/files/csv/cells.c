@@ -6,7 +6,7 @@
  * a spreadsheet, as in '007 and ="007". The texts NULL, \N and - count as an empty cell.
  *
  * With the option literal_ids, an id is taken as it stands. */
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 #include <ctype.h>
 #include <inttypes.h>

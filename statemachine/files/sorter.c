@@ -9,12 +9,12 @@
  * may share the disk, so sorter_add fails when free space runs low (scratch_account). That check
  * leaves room for the second copy that sorting makes, but reserves nothing, and sorter_next does
  * not repeat it. */
-#include "api/files/sorter.h"
+#include "statemachine/files/sorter.h"
 
 #include <sqlite3.h>
 #include <stdlib.h>
 
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 
 struct sorter {
     sqlite3 *db;

@@ -2,7 +2,7 @@
 #ifndef FLORIN_CSV_HEADERS_H
 #define FLORIN_CSV_HEADERS_H
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 /* A pattern for csv_header_matches that finds one of `words`. A header in capitals does not show
  * where its words end, so the word may be run together with those of CSV_USUAL. `win` is thus found

@@ -11,13 +11,13 @@
  * probably moved its values into the wrong columns. A row with fewer cells is accepted, and its
  * missing cells are empty. So a file that was cut off can pass unnoticed (see csv_check_complete).
  */
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 #include <ctype.h>
 #include <inttypes.h>
 #include <strings.h>
 
-#include "api/files/csv/other_headers.h"
+#include "statemachine/files/csv/other_headers.h"
 
 /* Takes the next character that matters in a name; 0 at the end. */
 static int next_letter(struct slice *s)

@@ -7,7 +7,7 @@
  *
  * The files hold ledger data unencrypted, and only their owner may read them. Writes are buffered,
  * so a full disk may show only when the caller flushes or rewinds the file. */
-#include "api/files/scratch.h"
+#include "statemachine/files/scratch.h"
 
 #include <errno.h>
 #include <inttypes.h>

@@ -3,7 +3,7 @@
  * Exports spell one header in many ways, such as bonus_balance, BonusBalance and "Bonus balance". A
  * header is therefore split into words before a pattern is tried, so that one pattern finds all of
  * these spellings. Only about the first 128 bytes of the words count. */
-#include "api/files/csv/headers.h"
+#include "statemachine/files/csv/headers.h"
 
 #include <assert.h>
 #include <ctype.h>

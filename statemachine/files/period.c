@@ -7,9 +7,9 @@
  *
  * A wrong period would silently select other entries. So a date such as 03/04/2026, an unknown zone
  * and an empty period are errors, and are never replaced by a default. */
-#include "api/files/period.h"
+#include "statemachine/files/period.h"
 
-#include "api/files/csv/date.h"
+#include "statemachine/files/csv/date.h"
 
 static bool given(const char *text)
 {

@@ -9,13 +9,13 @@
  * 0.30000000000000004, is rounded to 15 significant digits. Without the style `binary`, a number is
  * taken for such a float only if it has 16 or 17 significant digits and too many decimal places.
  * The style `fine` cuts off the places after the eighteenth. */
-#include "api/files/csv/number.h"
+#include "statemachine/files/csv/number.h"
 
 #include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
-#include "api/files/csv/narrow.h"
+#include "statemachine/files/csv/narrow.h"
 
 enum { DIGITS_MAX = 36, WHOLE_DIGITS_MAX = 19, BINARY_DIGITS = 15 };
 

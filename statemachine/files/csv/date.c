@@ -11,12 +11,12 @@
  * five are a spreadsheet's serial day, eight are YYYYMMDD, ten are Unix seconds, and thirteen are
  * Unix milliseconds. A local time that occurs twice is taken as its first occurrence, and one that
  * the clocks skipped as the end of the gap. */
-#include "api/files/csv/date.h"
+#include "statemachine/files/csv/date.h"
 
 #include <ctype.h>
 #include <strings.h>
 
-#include "api/files/csv/narrow.h"
+#include "statemachine/files/csv/narrow.h"
 
 enum { SERIAL_OF_1970 = 25569, DAYS_BEFORE_1970 = 719162, MINUTE_MS = 60000 };
 

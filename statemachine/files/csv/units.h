@@ -2,7 +2,7 @@
 #ifndef FLORIN_CSV_UNITS_H
 #define FLORIN_CSV_UNITS_H
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 enum { CSV_NO_UNIT = -1 };
 

@@ -1,5 +1,5 @@
 /* Replaces full-width characters; narrow.h has the contract. NFKC would also turn 10² into 102. */
-#include "api/files/csv/narrow.h"
+#include "statemachine/files/csv/narrow.h"
 
 const char *csv_narrow(const char *text, char buffer[static CSV_NARROW_MAX])
 {

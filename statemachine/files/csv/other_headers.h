@@ -3,7 +3,7 @@
 #ifndef FLORIN_CSV_OTHER_HEADERS_H
 #define FLORIN_CSV_OTHER_HEADERS_H
 
-#include "api/files/csv/table.h"
+#include "statemachine/files/csv/table.h"
 
 #define CSV_SEPARATORS ",;\t|" /* those that are detected */
 
