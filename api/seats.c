@@ -11,7 +11,7 @@
 #include <sys/socket.h>
 
 #include "api/http/descriptors.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"
 

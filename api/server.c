@@ -15,7 +15,7 @@
 #include "api/connection.h"
 #include "api/http/descriptors.h"
 #include "api/router/routes.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/adapters/registry.h"
 #include "api/dialect/endpoints.h"
 #include "api/launch/game_cache.h"

@@ -17,21 +17,4 @@ int time_render_http(uint64_t unix_s, char text[static TIME_TEXT_MAX]);
  * 3339. A leap second becomes the second before it. Returns 0 or -1. */
 int time_parse(struct slice text, uint64_t *unix_ms);
 
-/* This machine's clock in Unix ms: for what is this node's own, never for the ledger. */
-uint64_t time_now_ms(void);
-
-/* The same without the offset below, for a time that another program states or checks, as in a
- * signature or a certificate. */
-uint64_t time_real_ms(void);
-
-/* Makes this process a node of florin-dev, whose time_now_ms is that far ahead of the machine's
- * clock. Call it before any thread starts. */
-void time_set_dev_offset(uint64_t ahead_ms);
-
-/* Whether time_set_dev_offset was called, even with 0. */
-bool time_has_dev_offset(void);
-
-/* One that never goes back: for how long something takes. */
-uint64_t time_steady_us(void);
-
 #endif

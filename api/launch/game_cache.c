@@ -30,6 +30,7 @@
 #include "api/metrics/series.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"
+#include "consensus/os/system_clock.h"
 
 enum {
     RETRY_S = 30,          /* after a failed fetch */

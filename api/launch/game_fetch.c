@@ -13,7 +13,7 @@
 #include <sodium.h>
 #include <sys/param.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/dialect/issuer.h"
 #include "api/dialect/launch_setup.h"
 

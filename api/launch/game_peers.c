@@ -15,7 +15,7 @@
 
 #include <sodium.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/monitor/monitor.h"
 #include "statemachine/base/split.h"
 

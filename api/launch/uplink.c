@@ -16,7 +16,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/dialect/launch_setup.h"
 #include "api/http/outbound.h"
 #include "api/metrics/series.h"

@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/metrics/metrics.h"
 #include "api/metrics/metrics_private.h"
 

@@ -17,7 +17,7 @@
 
 #include <stdio.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/monitor/roster.h"
 #include "api/shard/catalogue.h"
 #include "statemachine/base/split.h"

@@ -17,7 +17,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/shard/fence.h"
 #include "api/shard/health.h"
 #include "statemachine/base/alloc.h"

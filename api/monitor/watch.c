@@ -20,7 +20,7 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/http/thread_stack.h"
 #include "api/shard/health.h"
 #include "statemachine/base/alloc.h"

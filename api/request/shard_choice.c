@@ -15,7 +15,7 @@
  * succeeds. */
 #include "api/request/shard_choice.h"
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/parameters.h"
 #include "api/shard/catalogue.h"
 #include "api/shard/claims.h"

@@ -19,7 +19,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 
 struct entry {

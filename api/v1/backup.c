@@ -10,6 +10,7 @@
 #include "api/request/fields.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
+#include "consensus/os/system_clock.h"
 
 enum {
     PIECE = 256 << 10,

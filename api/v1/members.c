@@ -3,7 +3,7 @@
 #include <stdio.h>
 
 #include "api/v1/audit.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/fields.h"
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"

@@ -10,7 +10,7 @@
 
 #include <sodium.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/submit.h"
 
 /* Without this check, the stream of a misspelt player, or of a player on another shard, would stay

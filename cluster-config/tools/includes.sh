@@ -27,7 +27,7 @@ statemachine/
 statemachine/files/ statemachine/base/ statemachine/files/
 statemachine/store/ statemachine/base/
 consensus/          statemachine/base/
-api/                $wallet statemachine/files/ consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h
+api/                $wallet statemachine/files/ consensus/submit.h consensus/os/resolver.h consensus/os/monotonic.h consensus/os/system_clock.h
 cluster-config/     $wallet statemachine/files/ api/http/resolve.h api/codec/writer.h api/codec/value.h api/codec/body.h api/tls/certificate_path.h
 cluster-config/archive/ $wallet statemachine/files/ consensus/submit.h consensus/replica/entry.h cluster-config/archive/
 cluster-config/site/ $wallet consensus/os/monotonic.h cluster-config/config/ cluster-config/os/ cluster-config/site/

@@ -13,7 +13,7 @@
 #include <sodium.h>
 
 #include "api/auth/credential.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "cluster-config/config/secret.h"
 #include "statemachine/types/query.h"
 

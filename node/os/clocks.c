@@ -10,7 +10,7 @@
 
 #include <uv.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 
 uint64_t node_now_ms(void *node)
 {

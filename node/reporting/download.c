@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/monitor/deputy.h"
 #include "node/os/folders.h"
 #include "node/reporting/database/database.h"

@@ -2,7 +2,7 @@
 
 #include <sys/stat.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "node/runtime/node_private.h"
 
 enum { DAY_S = 86400, SAY_FROM_S = 30 * DAY_S, POLL_MS = 1000, RETRY_MS = 60000 };

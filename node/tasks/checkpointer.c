@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <uv.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "consensus/os/background.h"
 #include "consensus/os/monotonic.h"
 #include "statemachine/base/alloc.h"

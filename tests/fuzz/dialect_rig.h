@@ -14,6 +14,7 @@
 #include "api/dialect/dialect.h"
 #include "statemachine/base/split.h"
 #include "tests/unit/support/ledger_fixture.h"
+#include "consensus/os/system_clock.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

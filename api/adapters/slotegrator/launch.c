@@ -13,7 +13,7 @@
 #include <limits.h>
 #include <stdio.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/codec/urlencoded.h"
 
 void slotegrator_add(struct bytes *form, const char *name, struct slice value)

@@ -11,7 +11,7 @@
 
 #include <stdlib.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/codec/urlencoded.h"
 #include "statemachine/base/split.h"
 

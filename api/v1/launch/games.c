@@ -1,5 +1,5 @@
 /* GET /v1/games and GET /v1/tables. */
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/launch/game_cache.h"
 #include "api/request/parameters.h"
 #include "api/v1/launch/callee.h"

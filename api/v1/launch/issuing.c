@@ -20,7 +20,7 @@
 
 #include <stdio.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/dialect/launch_setup.h"
 #include "api/request/submit.h"
 #include "api/v1/launch/callee.h"

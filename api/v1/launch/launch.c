@@ -4,7 +4,7 @@
  * the provider's call fails, the session is closed again. A demo needs no session. Whoever has a
  * game's URL can play as the player, so the URL is put only into the response, and is never stored
  * or logged. */
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/v1/launch/callee.h"

@@ -2,7 +2,7 @@
 #include <sys/param.h>
 
 #include "api/codec/body.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/launch/game_cache.h"
 #include "api/request/submit.h"
 #include "api/v1/launch/callee.h"

@@ -12,7 +12,7 @@
 
 #include <sodium.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/submit.h"
 #include "statemachine/base/split.h"
 

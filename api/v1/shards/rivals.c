@@ -13,7 +13,7 @@
 
 #include <sys/param.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 enum { PROBE_MAX_MS = 3000 };

@@ -24,7 +24,7 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"

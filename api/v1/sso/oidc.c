@@ -19,7 +19,7 @@
 #include <stdio.h>
 
 #include "api/codec/body.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/codec/urlencoded.h"
 #include "api/v1/sso/fetch.h"
 #include "statemachine/base/split.h"

@@ -11,7 +11,7 @@
 
 #include <stdio.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/files/csv_cell.h"
 
 int download_is_wanted(struct exchange *x, const char *format, bool *wanted)

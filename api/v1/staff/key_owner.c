@@ -5,6 +5,7 @@
 
 #include "api/codec/time.h"
 #include "api/request/submit.h"
+#include "consensus/os/system_clock.h"
 
 enum { PAGE = 1000 };
 

@@ -20,7 +20,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "node/reporting/database/checksum_vfs.h"
 #include "node/reporting/database/sql.h"
 #include "statemachine/base/alloc.h"

@@ -7,7 +7,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/throttle/delays.h"
 
 enum { ROOM = 4, DELAY_US = 100000 };

@@ -3,7 +3,7 @@
 
 #include "api/backend/reports.h"
 #include "api/monitor/deputy.h"
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/request/relay.h"
 
 static struct backend backend;

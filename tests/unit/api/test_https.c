@@ -4,7 +4,7 @@
 #include <fcntl.h>
 #include <signal.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "tests/unit/support/https_scene.h"
 
 /* ---- bytes ---- */

@@ -7,7 +7,7 @@
 
 #include <unistd.h>
 
-#include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "api/shard/coalesce.h"
 #include "api/shard/health.h"
 #include "statemachine/base/alloc.h"
