@@ -5,14 +5,15 @@
 set -euo pipefail
 
 features='features/notes features/protection|features/import|features/rates|features/reconciliation|features/approval|features/reopening features/bonus'
-features+=' features/settle rules/legacy/settle features/merge'
+features+=' features/settle legacy/settle legacy/merge'
 
 # Each top folder's subfolders, lowest layer first; "." is the top folder itself. A file may include
-# its own layer and the layers before it. Layers joined by "|" may not include each other. A deeper
-# folder belongs to the layer above it unless it is listed. Under "NAME/*", every subfolder is a
-# layer of its own that may include NAME but no sibling. From outside, a feature has one header.
+# its own layer and the layers before it. Layers joined by "|" may not include each other, and
+# folders joined by "+" are one layer. A deeper folder belongs to the layer above it unless it is
+# listed. Under "NAME/*", every subfolder is a layer of its own that may include NAME but no
+# sibling. From outside, a feature has one header.
 layers='
-statemachine   base files|types store store/lmdb state rules '"$features"' . queries verify
+statemachine   base files|types store store/lmdb state rules+legacy '"$features"' . queries verify
 consensus      os . gate log peer membership snapshot raft replica
 api            codec http throttle metrics backend shard auth request dialect monitor launch v1|adapters/*|console router tls .
 node           os datadir tasks reporting reconcile runtime .
@@ -44,7 +45,7 @@ grep -rnE --include='*.[ch]' "^\s*#\s*include\s*(\"|<($own)/)" "${tops[@]}" |
     function layer_of(path,    folder) {
         folder = parent(path)
         while (!(folder in rank) && parent(folder) ~ /\//) folder = parent(folder)
-        return folder
+        return folder in joined ? joined[folder] : folder
     }
     function subfolder(path, layer) {
         path = substr(path, length(layer) + 2)
@@ -62,7 +63,7 @@ grep -rnE --include='*.[ch]' "^\s*#\s*include\s*(\"|<($own)/)" "${tops[@]}" |
         from = layer_of(file)
         to = layer_of(target)
         if (to == "statemachine/files" && from != to) return 0 # a library for the other top folders
-        if (from != to && to ~ /features/ && target != to "/" substr(to, length(parent(to)) + 2) ".h") return 0
+        if (from != to && to ~ /features|legacy.merge/ && target != to "/" substr(to, length(parent(to)) + 2) ".h") return 0
         if (from != to) return (to in rank) && rank[to] < rank[from]
         if (!(from in isolated)) return 1
         file = subfolder(file, from)
@@ -73,6 +74,11 @@ grep -rnE --include='*.[ch]' "^\s*#\s*include\s*(\"|<($own)/)" "${tops[@]}" |
         for (l = split(ENVIRON["LAYERS"], lines, "\n"); l > 0; l--)
             for (i = split(lines[l], words, " "); i > 1; i--)
                 for (j = split(words[i], names, "|"); j > 0; j--) {
+                    if (split(names[j], both, "+") == 2) {
+                        names[j] = both[1]
+                        joined[words[1] "/" both[2]] = words[1] "/" both[1]
+                        rank[words[1] "/" both[2]] = i
+                    }
                     name = words[1] (names[j] == "." ? "" : "/" names[j])
                     if (sub(/\/\*$/, "", name)) isolated[name] = 1
                     rank[name] = i

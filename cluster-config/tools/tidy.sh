@@ -107,7 +107,7 @@ while IFS= read -r line; do
 done < <(without_comments $(below '*.[ch]' statemachine) | grep -E "$banned")
 
 # --- the path of an ordinary bet, win or refund reaches features and older levels only through
-# rules/mode.h, rules/hooks*.h and rules/legacy/, and its functions stay simple.
+# rules/mode.h, rules/hooks*.h and legacy/, and its functions stay simple.
 ordinary=(statemachine/rules/book*.c statemachine/rules/rules_{money,win,rollback,eligible,round,chargeback}.c)
 special='adopt|has_waiver|decided_|provisional|COMMAND_SETTLE|\<settle[._]|MERG|merge|reopening|resending|FEATURE_LEVEL_|level_[0-9]|->level\>'
 while IFS= read -r line; do

@@ -1,7 +1,7 @@
 /* Finds this shard's holding of an id: the player, and the standing. See types/shard/holding.h. */
 #include "statemachine/queries/queries_shard.h"
 #include "statemachine/state/state_dialect.h"
-#include "statemachine/features/merge/merge.h"
+#include "statemachine/legacy/merge/merge.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
 /* Whether a refund PAYMENT:duplicate has been applied and still stands: 1, 0 or -1. */

@@ -14,7 +14,7 @@
 #include <sys/param.h>
 
 #include "statemachine/state/state_handover.h"
-#include "statemachine/features/merge/merge.h"
+#include "statemachine/legacy/merge/merge.h"
 
 static int read_state(const struct state *s, struct bytes *out, struct fault *fault)
 {

@@ -15,7 +15,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/book.h"
-#include "statemachine/rules/legacy/legacy.h"
+#include "statemachine/legacy/legacy.h"
 
 enum verdict mode_waive_bet(struct money *m, enum verdict failed)
 {

@@ -16,7 +16,7 @@
 enum mode_kind {
     MODE_ORDINARY,
     MODE_RESENT,   /* after a restore that may have lost it (features/reopening) */
-    MODE_ADOPTED,  /* from another copy of the player, or to reconcile the two (features/merge) */
+    MODE_ADOPTED,  /* from another copy of the player, or to reconcile the two (legacy/merge) */
     MODE_REBOOKED, /* by the ledger, to put a settle under review (legacy/settle) */
 };
 

@@ -16,7 +16,7 @@
  * other files. */
 #include "statemachine/rules/rules_cluster.h"
 #include "statemachine/rules/hooks.h"
-#include "statemachine/rules/legacy/legacy.h"
+#include "statemachine/legacy/legacy.h"
 #include "statemachine/state/backfill.h"
 
 #include "statemachine/state/rewind.h"

@@ -27,7 +27,7 @@ static inline bool state_may_have_aliases(const struct state *s)
 /* features/approval: makes every pending approval expire by `latest_ms` at the latest. 0 or -1. */
 int state_expire_approvals(struct state *s, uint64_t latest_ms, struct fault *fault);
 
-/* features/merge: whether the payment that a merge is adopting is a different payment from any
+/* legacy/merge: whether the payment that a merge is adopting is a different payment from any
  * other sender's report under the same id. */
 bool hook_is_distinct(const struct state *s);
 

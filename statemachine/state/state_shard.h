@@ -6,7 +6,7 @@
  *                    "version"                 u64: the length of the catalogue log
  *                    'c', u64 big-endian       a catalogue entry
  *                    's', u8 shard             u32 epoch, and the position of that shard's sweep
- *                    other letters             see features/merge/state_merge.h
+ *                    other letters             see legacy/merge/state_merge.h
  *   TABLE_DIRECTORY  player                    u8 shard number; only on the home shard
  *                    an encoded claim          likewise; no player id begins with such a byte
  *                    a mark                    likewise, on any shard; see duplicate_mark and

@@ -13,7 +13,7 @@
 
 #include <sys/param.h>
 
-#include "statemachine/rules/legacy/legacy.h"
+#include "statemachine/legacy/legacy.h"
 
 bool status_queues_block(const struct state *s, const struct player *p, const struct command *c)
 {

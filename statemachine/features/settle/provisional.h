@@ -11,7 +11,7 @@
  * Only level 3 has *deferred* reversals. There, a credit that cannot be matched with a replaced
  * settle may be a repeat of the win that has replaced it. The reversal of that win then restores
  * nothing of the settle. Once the command has ended, a new, held settle pays what is missing
- * (rules/legacy/matching.h).
+ * (legacy/matching.h).
  *
  * Amounts are in minor units. Functions return -1 if the replica is broken. Loop thread. */
 #ifndef FLORIN_PROVISIONAL_H

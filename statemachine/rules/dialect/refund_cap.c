@@ -13,7 +13,7 @@
  * Where the right total is not certain, the event is rejected for staff to review. */
 #include <sys/param.h>
 
-#include "statemachine/rules/legacy/hooks_merge.h"
+#include "statemachine/legacy/hooks_merge.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/dialect/foreign_id.h"

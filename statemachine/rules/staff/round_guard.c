@@ -8,7 +8,7 @@
 
 #include <sys/param.h>
 
-#include "statemachine/rules/legacy/legacy.h"
+#include "statemachine/legacy/legacy.h"
 #include "statemachine/rules/related.h"
 #include "statemachine/state/settlement.h"
 

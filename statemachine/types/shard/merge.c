@@ -9,7 +9,7 @@
  *
  * A merge joins transactions, and not balances: money that both copies have spent becomes debt. If
  * both have the same deposit of 100, and each has lost a different bet of 80, the player ends with
- * a debt of 60. features/merge/merge.h has the guarantees in full. */
+ * a debt of 60. legacy/merge/merge.h has the guarantees in full. */
 #include "statemachine/types/shard/merge.h"
 
 #include <sodium.h>

@@ -6,7 +6,7 @@
  * records that the strays still have. MERGE_COVER then books the missing side of every other record
  * at the owner, by an offset. If a lost record appears again in a later pass, that offset is
  * reversed. */
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 
 enum { ITEMS_PER_COMMAND = 256 };
 

@@ -1,4 +1,4 @@
-/* How merge decisions affect later commands (rules/legacy/hooks_merge.h).
+/* How merge decisions affect later commands (legacy/hooks_merge.h).
  *
  * A decision is booked as a correction, so the record of the decided transaction does not show it.
  * Suppose that the owner has rejected a bet of 30 which the stray accepted, and staff decide -30. A
@@ -9,7 +9,7 @@
  * reverses the decision and runs the rule again, both in one draft. */
 #include <sodium.h>
 
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/settlement.h"
 
 void decided_name(struct entry_name id, uint8_t out[static HASH_BYTES])

@@ -11,7 +11,7 @@
  * state its amount. */
 #include <sys/param.h>
 
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
 
 static bool is_applied_deposit(const struct record *r)

@@ -12,7 +12,7 @@
  *   given the player 30 for a win, a later rollback of the win finds and reverses that decision.
  *
  * The functions here only read and write rows. The other files of this directory have the rules. */
-#include "statemachine/features/merge/state_merge.h"
+#include "statemachine/legacy/merge/state_merge.h"
 
 #include "statemachine/state/state_private.h"
 #include "statemachine/store/scan.h"

@@ -12,7 +12,7 @@
 
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/features/reopening/reopening.h"
 #include "statemachine/state/state_kept.h"
 #include "statemachine/types/dialect/foreign_id.h"

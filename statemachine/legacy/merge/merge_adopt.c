@@ -10,7 +10,7 @@
  *
  * `screen` has the further cases. The owner stores its progress under each item's digest, so a
  * repeated merge tries only the items that are undecided, or that have gained a twin since. */
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_dialect.h"
 

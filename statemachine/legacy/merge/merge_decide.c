@@ -12,7 +12,7 @@
  *   (decided.c), in the cap on a deposit's refunds (merge_cap.c), and in the number of wins of a
  *   bet or round. */
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/state/settlement.h"
 

@@ -9,7 +9,7 @@
  * debit correction has followed them. */
 #include <sys/param.h>
 
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
 
 enum { SEARCHED_MAX = 10000 }; /* records after a deposit */

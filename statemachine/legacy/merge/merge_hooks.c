@@ -1,6 +1,6 @@
 /* How the money rules behave for an adopted command (rules/mode.h), and those hooks of
- * rules/legacy/hooks_merge.h that do not read a decision's own row. decided.c has the others. */
-#include "statemachine/features/merge/merge_private.h"
+ * legacy/hooks_merge.h that do not read a decision's own row. decided.c has the others. */
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/hooks.h"
 #include "statemachine/state/state_dialect.h"
 

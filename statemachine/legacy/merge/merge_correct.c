@@ -9,7 +9,7 @@
  * the player pays once, but the provider has been credited on both shards. An offset at the owner
  * then moves 10 from the provider's account to house:adjustment. */
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 
 /* A correction that concerns a record of the stray. */
 struct correction {

@@ -9,7 +9,7 @@
  * recognize that, so it lists the records for a decision. */
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/types/texts.h"
 
 #define TAKE_BACK_REASON "The merged copies had this payment twice."

@@ -8,7 +8,7 @@
 #include <sys/param.h>
 
 #include "statemachine/rules/dialect/gateway_event.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/features/reopening/reopening.h"
 #include "statemachine/state/state_dialect.h"
 

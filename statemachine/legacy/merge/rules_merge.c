@@ -11,7 +11,7 @@
  * Only a sealed copy can export or retire, and only an unsealed copy can take the owner's steps. */
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/index.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/store/scan.h"

@@ -2,10 +2,10 @@
  *
  * An ordinary win either replaces a settle or is held. A win that staff pay by a decision is booked
  * as a correction, which can do neither. The settle is therefore held instead: it is voided, and
- * booked again as a held settle (rules/legacy/settle/rebook.c). The same happens if staff on the
+ * booked again as a held settle (legacy/settle/rebook.c). The same happens if staff on the
  * stray have voided a settle that the owner has under another id or for another amount. */
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/settlement.h"
 #include "statemachine/types/dialect/foreign_id.h"

@@ -4,7 +4,7 @@
 #ifndef FLORIN_RULES_MERGE_PRIVATE_H
 #define FLORIN_RULES_MERGE_PRIVATE_H
 
-#include "statemachine/features/merge/merge.h"
+#include "statemachine/legacy/merge/merge.h"
 #include "statemachine/rules/book.h"
 
 /* Hashes a transaction's name into the key under which a decision about it is stored. */

@@ -27,7 +27,7 @@
 #ifndef FLORIN_FEATURE_MERGE_H
 #define FLORIN_FEATURE_MERGE_H
 
-#include "statemachine/features/merge/state_merge.h"
+#include "statemachine/legacy/merge/state_merge.h"
 #include "statemachine/rules/shard/rules_shard.h"
 
 rule_fn rules_merge;

@@ -3,7 +3,7 @@
  * which the copies differed. Such a decision may have changed what the player has paid or got,
  * although the transaction's record stays as it was.
  *
- * For a player who was never merged, no hook changes a verdict or an amount. features/merge defines
+ * For a player who was never merged, no hook changes a verdict or an amount. legacy/merge defines
  * the hooks. Loop thread. */
 #ifndef FLORIN_HOOKS_MERGE_H
 #define FLORIN_HOOKS_MERGE_H

@@ -11,7 +11,7 @@
 
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
-#include "statemachine/features/merge/merge_private.h"
+#include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/state/index.h"
 #include "statemachine/state/lifecycle.h"
