@@ -118,7 +118,7 @@ export FLORIN_CA=$dir/pki/ca.crt
 expect "metrics at the cluster's address" 403 "$(https 2 "$(api_port 1)" /metrics)"
 expect "metrics at the node's address" 200 "$(https 2 "$(node_port 1)" /metrics)"
 expect "the proxy's own metrics" 200 "$(https 2 "$(node_port 1)" /haproxy-metrics)"
-for name in $(grep -ohE '\bhaproxy_[a-z_]+' docs/monitoring/florin-alerts.yml | sort -u); do
+for name in $(grep -ohE '\bhaproxy_[a-z_]+' cluster-config/deploy/monitoring/florin-alerts.yml | sort -u); do
     grep -q "^$name[{ ]" "$answer" || fail "an alert needs $name, which HAProxy lacks"
 done
 nodes=$("$florinctl" --endpoints "$(tls_endpoints node_port)" cluster status --json | sed -n 's/^ *"node": //p' | sort | tr -d '\n')

@@ -32,15 +32,15 @@ cat "$FLORIN_RUN/hook/publish.prom" >>"$metrics"
     --metrics-file "$FLORIN_RUN/warehouse.prom" 2>/dev/null || true
 cat "$FLORIN_RUN/warehouse.prom" >>"$metrics"
 
-named=$(grep -ohE '\b(florin|process)_[a-z_]+' docs/monitoring/florin-alerts.yml docs/monitoring/florin-dashboard.json | sort -u)
+named=$(grep -ohE '\b(florin|process)_[a-z_]+' cluster-config/deploy/monitoring/florin-alerts.yml cluster-config/deploy/monitoring/florin-dashboard.json | sort -u)
 for name in $named; do
     # The shard metrics have no series in a cluster without shards.
-    grep -qE "^(# TYPE )?$name[{ ]" "$metrics" || fail "$name is named in docs/monitoring, and no node has it"
+    grep -qE "^(# TYPE )?$name[{ ]" "$metrics" || fail "$name is named in deploy/monitoring, and no node has it"
 done
 
-for alert in $(sed -n 's/.*- alert: //p' docs/monitoring/florin-alerts.yml); do
+for alert in $(sed -n 's/.*- alert: //p' cluster-config/deploy/monitoring/florin-alerts.yml); do
     grep -q "^### $alert\$" docs/monitoring/README.md || fail "$alert has no page in docs/monitoring/README.md"
-    [ "$(cat docs/monitoring/*-test.yml | grep -c "alertname: $alert\$")" -ge 2 ] ||
+    [ "$(cat cluster-config/deploy/monitoring/*-test.yml | grep -c "alertname: $alert\$")" -ge 2 ] ||
         fail "$alert has no test of firing and of silence"
 done
 
@@ -48,8 +48,8 @@ if command -v promtool >/dev/null; then
     curl -fsS --noproxy '*' "$(endpoint 1)/metrics" | promtool check metrics || fail "promtool check metrics"
     promtool check metrics <"$FLORIN_RUN/hook/publish.prom" || fail "promtool check metrics of the publisher"
     promtool check metrics <"$FLORIN_RUN/warehouse.prom" || fail "promtool check metrics of the exporter"
-    promtool check rules docs/monitoring/florin-alerts.yml >/dev/null
-    promtool test rules docs/monitoring/*-test.yml || fail "promtool test rules"
+    promtool check rules cluster-config/deploy/monitoring/florin-alerts.yml >/dev/null
+    promtool test rules cluster-config/deploy/monitoring/*-test.yml || fail "promtool test rules"
 else
     echo "skipped: promtool is not installed, so the rules were not run (make alerts-test installs it)"
 fi

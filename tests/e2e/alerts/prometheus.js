@@ -12,7 +12,7 @@ import { run } from '../support/util.js';
 export const TICKS_PER_MINUTE = 2;
 export const TICK_S = 60 / TICKS_PER_MINUTE;
 
-const RULES = readFileSync(join(ROOT, 'docs/monitoring/florin-alerts.yml'), 'utf8');
+const RULES = readFileSync(join(ROOT, 'cluster-config/deploy/monitoring/florin-alerts.yml'), 'utf8');
 // Latencies, disks and probes follow the real time, and would measure the test's machine.
 const UNSTRETCHED = /_bucket$|^florin_loop_blocked|^florin_peer_round_trip|^florin_disk_|^florin_log_sync_age|^florin_shard_endpoints/;
 const WATCHED = new Set(RULES.match(/\b(florin|process)_\w+/g).filter((name) => !UNSTRETCHED.test(name)));

@@ -1,1 +1,1 @@
-../../../../../../docs/monitoring/florin-alerts.yml
+../../../../monitoring/florin-alerts.yml

@@ -1,5 +1,5 @@
 # As florin-alerts-test.yml, for the rules that follow a flow of bookings over hours.
-# promtool test rules docs/monitoring/florin-flows-test.yml
+# promtool test rules cluster-config/deploy/monitoring/florin-flows-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 2m
 group_eval_order: [florin, florin-history, florin-business]

@@ -1,5 +1,5 @@
 # Each rule with figures at which it must fire, and figures at which it must not.
-# promtool test rules docs/monitoring/florin-alerts-test.yml
+# promtool test rules cluster-config/deploy/monitoring/florin-alerts-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 15s
 group_eval_order: [florin, florin-history, florin-business]

@@ -1,5 +1,5 @@
 # As florin-alerts-test.yml, for the rules that need days of figures, and so a longer interval.
-# promtool test rules docs/monitoring/florin-trends-test.yml
+# promtool test rules cluster-config/deploy/monitoring/florin-trends-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 30m
 group_eval_order: [florin, florin-history, florin-business]
