@@ -22,6 +22,9 @@ function plant(file, text) {
 test('includes may only point down the layers', async () => {
   const allowed = [
     ['statemachine/rules/a.c', 'statemachine/state/state.h'],
+    ['statemachine/rules/c.c', 'statemachine/legacy/legacy.h'],
+    ['api/v1/a.c', 'statemachine/files/csv/table.h'],
+    ['cluster-config/archiver/a.c', 'cluster-config/ctl/backup/verify.h'],
     ['consensus/raft/a.c', 'consensus/fsm.h'],
     ['api/adapters/one/a.c', 'api/adapters/adapter.h'],
     ['node/main.c', 'cluster-config/config/config.h'],
@@ -32,6 +35,10 @@ test('includes may only point down the layers', async () => {
     ['statemachine/rules/b.c', 'statemachine/machine.h'],
     ['statemachine/store/lmdb/b.c', 'statemachine/types/record.h'],
     ['statemachine/base/b.c', 'statemachine/base/../types/record.h'],
+    ['statemachine/rules/d.c', 'statemachine/files/csv/table.h'],
+    ['statemachine/rules/e.c', 'statemachine/legacy/merge/merge.h'],
+    ['statemachine/files/b.c', 'statemachine/types/record.h'],
+    ['cluster-config/archiver/b.c', 'cluster-config/publisher/sink.h'],
     ['consensus/log/b.h', 'consensus/raft/driver.h'],
     ['api/console/b.c', 'api/v1/render.h'],
     ['api/adapters/one/b.c', 'api/adapters/two/two.h'],
