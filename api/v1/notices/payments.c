@@ -143,7 +143,7 @@ int payments_read(struct facts *f)
     }
     x->shard = own;
     if (!is_whole) {
-        judge_unchecked(f, "shards' unallocated payments");
+        judge_unreached_shard(f);
     }
     return 0;
 }

@@ -258,6 +258,17 @@ for (const [name, expected] of Object.entries(CASES)) {
   }
 }
 
+test('a key without the scope read gets the same notices on every shard', async () => {
+  const blind = await hire(cluster, '1000', { scopes: ['corrections'] });
+  const player = unique('p');
+  await send('platform', 'players', { id: player, shard: 's2' });
+  await moveAway(player);
+  for (const node of site.nodes) {
+    const { body, text } = await node.request(blind.credential, 'POST', '/v1/corrections', correction(player, '500'));
+    assert.deepEqual(body.notices?.map(({ code }) => code), ['unallocated'], text);
+  }
+});
+
 test('while the other shard is down, a correction is unchecked, and can go on', async () => {
   const player = unique('p');
   await send('platform', 'players', { id: player, shard: 'home' });
