@@ -4,7 +4,7 @@
  * exports were joined. Such rows may have any columns, language and separator, so their appearance
  * proves nothing. A row there is therefore an error, unless it is one piece of text, or the caller
  * knows it as a part of its format. The option `header_line` skips and counts what is above its
- * line, unless that has a header with most of the same columns.
+ * line. No error advises that option for a second header, whose rows it would skip too.
  *
  * A row is taken for a second header if it has no number, shares a name with the header, and
  * consists mostly of column names. Without any digit, one shared name in a column that is not
@@ -175,28 +175,13 @@ enum above {
     LONE,     /* a line of text, where that could be a row */
     DATA,
     HEADER,
-    JOINED, /* a header with the table's first column and most others, unlike a summary's */
 };
-
-static bool shares_most_names(const struct csv_table *t, const struct csv_row *row)
-{
-    bool has_first = false;
-    int shared = 0;
-
-    for (int i = 0; i < row->n_cells; i++) {
-        const int column = column_named(t, row->cells[i]);
-
-        shared += column != CSV_NO_COLUMN;
-        has_first |= column == 0;
-    }
-    return has_first && shared > 1 && 2 * shared > t->header.n_cells;
-}
 
 static int refuse_joined(uint64_t first, uint64_t second, struct fault *fault)
 {
     return fault_set(fault,
                      "lines %" PRIu64 " and %" PRIu64 " are different headers, as when files are "
-                     "joined; use each file by itself, or give all the same columns and separator",
+                     "joined; use each table by itself, or give all the same columns and separator",
                      first, second);
 }
 
@@ -214,7 +199,7 @@ static enum above kind_of(const struct csv_table *t, const struct csv_row *row)
         return PREAMBLE;
     }
     if (is_header(t, row)) {
-        return shares_most_names(t, row) ? JOINED : HEADER;
+        return HEADER;
     }
     if (!is_text) {
         return DATA;
@@ -250,7 +235,7 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
     if (rc < 0 || line == 0) {
         return rc < 0 ? -1 : 0;
     }
-    if (worst == JOINED) {
+    if (worst == HEADER) {
         return refuse_joined(line, t->header.line, fault);
     }
     return fault_set(fault,
@@ -258,9 +243,8 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
                      "file one header, in its first line. To skip the %" PRIu64 " row%s above the "
                      "header as a title, set header_line (--header-line) to %" PRIu64,
                      line, t->header.line,
-                     worst == HEADER ? "is another header, as when files are joined"
-                     : worst == DATA ? "could be data, or the header of a joined file"
-                                     : "could be data",
+                     worst == DATA ? "could be data, or the header of a joined file"
+                                   : "could be data",
                      t->n_titles, t->n_titles == 1 ? "" : "s", t->header.line);
 }
 

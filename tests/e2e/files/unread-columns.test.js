@@ -74,16 +74,16 @@ test('a title or a footer becomes no player, and no player is taken for a title'
 
 test('--header-line says that a table above the header is a title', async () => {
   const lines = ['currency,balance', 'USD,12.75', '', 'player,currency,balance', 'a,USD,5.50', 'b,USD,7.25'];
-  assert.match((await run(lines)).stderr, /line 1 is above the header in line 4, and is another header.* 2 rows .*\(--header-line\) to 4/);
+  assert.match((await run(lines)).stderr, /lines 1 and 4 are different headers/);
   assert.deepEqual(await totals(lines, '--header-line', 4), ['12.75']);
 });
 
-test('--header-line counts what it skips, and skips no joined file', async () => {
+test('--header-line counts what it skips, and is not advised for a joined file', async () => {
   const titled = await run(['Account,4711', 'Printed,today', 'player,currency,balance', 'a,USD,5.50'], '--dry-run', '--header-line', 3);
   assert.match(titled.stderr, /2 rows above the header in line 3 are skipped/);
-  const joined = ['player,currency,balance', 'a,USD,500.50', 'player,currency,balance,status', 'b,USD,7.25,active'];
-  for (const flags of [[], ['--header-line', 3]]) {
-    const { code, stderr } = await run(joined, '--dry-run', ...flags);
+  for (const separator of ',;') {
+    const upper = ['player,currency,balance', 'a,USD,500.50'].map((line) => line.replaceAll(',', separator));
+    const { code, stderr } = await run([...upper, 'status,player,currency,balance', 'active,b,USD,7.25'], '--dry-run');
     assert.deepEqual([code, /lines 1 and 3 are different headers/.test(stderr), stderr.includes('--header-line')], [2, true, false], stderr);
   }
   const statement = ['Merchant,4711', 'id,type,player,currency,amount,note', 'x,bet,al,USD,1.50,fine'];
