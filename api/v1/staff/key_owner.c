@@ -95,11 +95,11 @@ static int check_further(struct exchange *x, const struct owner *o, const struct
     }
     if (key != NULL && !key->has_expiry && !o->has_working_key && o->latest_expiry_ms != 0) {
         time_render(o->latest_expiry_ms, day);
-        return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "%.*s has no working key, and an earlier one had the expiry %s. Give "
-                           "the new key an expiry (--expires DATE), or clear expires_at (--expires "
-                           "never).",
-                           len, c->principal.base, day);
+        return problem_set(
+            &x->problem, PROBLEM_MALFORMED,
+            "No key of %.*s works, and one had the expiry %s. Give the new key a last day, or say "
+            "that it has none (florinctl: --expires DATE or never).",
+            len, c->principal.base, day);
     }
     if (key != NULL && !key->has_scopes && o->is_person && c->role == ROLE_PLATFORM) {
         return problem_set(&x->problem, PROBLEM_MALFORMED,

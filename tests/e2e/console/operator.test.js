@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
+import { nextMillisecond } from '../staff/desk.js';
 import { startCluster } from '../support/cluster.js';
 import { waitFor } from '../support/util.js';
 import { launchBrowser, openTab, testTab } from './support.js';
@@ -239,5 +240,25 @@ test("a new person cannot get a name in use, and a further key keeps the person'
   await tab.page.reload();
   await tab.loaded();
   await (await tab.prepare('Create key', {})).click();
-  await tab.see('temp has no working key', tab.dialog);
+  await tab.see('No key of temp works', tab.dialog);
+  await tab.page.keyboard.press('Escape');
+  await tab.perform('Create key', { 'No last day, whatever the earlier keys have': true });
+  assert.equal((await read('/keys')).keys.find((key) => key.principal === 'temp' && !key.disabled).expires_at, undefined);
+});
+
+test('a further key has the rights of no key that was replaced or disabled', async (t) => {
+  const create = (key, rights) => cluster.ok('operator', 'POST', '/v1/keys', { key, principal: 'demoted', role: 'platform', same_owner: true, ...rights });
+  await create('demoted-1');
+  await nextMillisecond();
+  await create('demoted-2', { scopes: ['read'] });
+  const tab = await testTab(t, browser, cluster.running[0], 'operator');
+  for (const isLost of [false, true]) {
+    if (isLost) await cluster.ctlOk('key', 'disable-all', 'demoted');
+    await tab.open('staff');
+    await tab.follow('demoted');
+    await tab.perform('Create key', {});
+    const { scopes, allowance } = await cluster.ok(await tab.dialog.locator('code').innerText(), 'GET', '/v1/whoami');
+    assert.deepEqual([scopes?.includes('approve'), allowance], [false, []]);
+    await tab.button('Close').click();
+  }
 });

@@ -99,7 +99,7 @@ test('the last day is that of the working key, and must be stated if none works'
   const second = await created('lea', further);
   assert.equal(second.expires_at, LAST_DAY);
   for (const { key } of [first, second]) await cluster.ctlOk('key', 'disable', key);
-  assert.match((await create('lea', further)).body.detail, /lea has no working key.*2099-01-01/);
+  assert.match((await create('lea', further)).body.detail, /No key of lea works.*2099-01-01/);
   await created('lea', { ...further, expires_at: LAST_DAY });
 });
 
@@ -109,7 +109,7 @@ test('after the last day, a further key needs a new one', async () => {
     { expires_at: new Date(Date.now() + 200).toISOString() })).status === 200);
   await waitFor('the expiry', async () => (await cluster.request(credential, 'GET', '/v1/players/alice')).status === 401);
   const add = ['key', 'add', 'max', 'platform', '--scopes', 'read', '--same-owner'];
-  assert.match((await cluster.ctl(...add)).stderr, /max has no working key.*--expires never/);
+  assert.match((await cluster.ctl(...add)).stderr, /No key of max works.*--expires DATE or never/);
   await cluster.ctlOk(...add, '--expires', 'never');
 });
 

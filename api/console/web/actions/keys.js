@@ -10,7 +10,7 @@ import { session } from '../lib/session.js';
 import { label } from '../lib/text.js';
 import { formatTime, zone } from '../lib/time.js';
 import { inform, perform } from '../ui/dialog.js';
-import { field, input, labelled, select } from '../ui/form.js';
+import { checkbox, field, input, labelled, select } from '../ui/form.js';
 import { expiryField, expiryOf, platformFields, platformRights } from '../ui/rights.js';
 import { copyable, facts, notice } from '../ui/widgets.js';
 
@@ -59,10 +59,13 @@ const roleChoice = (earlier) =>
 /** @param {Key} [key] */
 const lastDayOf = (key) => (key?.expires_at ? formatTime(key.expires_at).slice(0, 10) : '');
 
-/** @param {Key} [earlier] Another key of the same person, whose rights are the default. */
-export async function createStaffKey(earlier) {
+/**
+ * @param {Key} [earlier] Any key of the same person.
+ * @param {Key} [current] The person's newest working key, whose rights are the default.
+ */
+export async function createStaffKey(earlier, current) {
   const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
-  const usual = earlier ?? { scopes: presets[0].scopes, allowance: [] };
+  const usual = current ?? { scopes: presets[0].scopes, allowance: [] };
   const platform = platformFields(usual, presets, currencies);
   const choice = roleChoice(earlier);
   const showFields = () => platform.toggleAttribute('hidden', choice.value !== 'platform');
@@ -78,17 +81,18 @@ export async function createStaffKey(earlier) {
         nameField(earlier),
         field('Role', choice, 'Auditors read, platform staff move money, and operators configure.')),
       platform,
-      expiryField('', earlier && 'If empty, it expires with the person’s newest working key.'),
+      expiryField('', current && 'If empty, it expires with the person’s newest working key.'),
+      earlier && checkbox('No last day, whatever the earlier keys have', 'never'),
     ],
     prepare(values) {
-      const { principal, role, day } = values;
-      const expiry = expiryOf(day);
-      const rights = { ...(role === 'platform' && platformRights(values)), expires_at: expiry };
-      const clear = /** @type {const} */ (['scopes', 'allowance']).filter((name) => !rights[name]);
+      const { principal, role, day, never } = values;
+      const rights = { ...(role === 'platform' && platformRights(values)), expires_at: expiryOf(day) };
+      const clear = /** @type {const} */ (['scopes', 'allowance', 'expires_at'])
+        .filter((name) => !rights[name] && (name !== 'expires_at' || never));
       const body = { principal, role, ...rights, clear, same_owner: Boolean(earlier) };
       return {
         call: { method: 'POST', path: '/keys', body },
-        facts: [['Owner', principal], ['Role', label(role)], ...rightsFacts(role, rights, earlier && 'With the person’s newest working key')],
+        facts: [['Owner', principal], ['Role', label(role)], ...rightsFacts(role, rights, current && !never ? 'With the person’s newest working key' : undefined)],
       };
     },
     done: showSecret,
