@@ -3,7 +3,7 @@
 REPLAY      := $(BUILD)/tests/replay/replay
 REPLAY_LOGS ?= $(sort $(wildcard tests/replay/logs/*/*.zst))
 # The saved logs must apply every type of command up to the highest released feature level.
-RELEASED_LEVEL  := 9
+RELEASED_LEVEL  := 10
 REPLAY_COMPLETE := $(if $(filter file,$(origin REPLAY_LOGS)),-c $(RELEASED_LEVEL))
 
 tests: $(REPLAY)

@@ -26,15 +26,15 @@ const DAY_MS = 86_400_000;
 
 // Messages may be reworded. What a new entry says also depends on its time, and on the audit events before it.
 const WORDING = /^(title|detail)$/;
-const OF_NEW_ENTRIES = /^(title|detail|at|\w+_at|\w*hash|\w*token|ledger_time|action|revision)$/;
+const OF_NEW_ENTRIES = /^(title|detail|at|\w+_at|\w*hash|\w*token|ledger_time|action|revision|seen)$/;
 
 const shardsOf = (site) => Object.entries(site.expected.shards);
 const flagOf = (site, shard) => (site.isSharded ? ['--shard', shard] : []);
 const queryOf = (site, shard) => (site.isSharded ? `&shard=${shard}` : '');
 
 async function assertStoredLedgers(site) {
-  for (const [shard, { ledger, action }] of shardsOf(site)) {
-    assert.equal((await statusOf(site.shards[shard].nodes[0])).feature_level, 9);
+  for (const [shard, { level, ledger, action }] of shardsOf(site)) {
+    assert.equal((await statusOf(site.shards[shard].nodes[0])).feature_level, Math.max(level, 9));
     assertExtends(await site.ledger(shard), ledger, `the ledger of ${shard}`);
     if (!action) continue;
     const { actions } = await site.home.ok('auditor', 'GET', `/v1/audit?limit=1000${queryOf(site, shard)}`);
@@ -66,7 +66,7 @@ async function repeat(site, exchanges, volatile) {
       const sendWith = (text) => send(site.shards[shard].nodes[0].url, method, path, { key, headers, body: text });
       let attempt = await sendWith(body);
       // A person now reads the notices first.
-      if (attempt.body?.code === 'notices') attempt = await sendWith(JSON.stringify({ ...JSON.parse(body || '{}'), seen: attempt.body.seen }));
+      if (attempt.body?.code === 'notices' && response.code !== 'notices') attempt = await sendWith(JSON.stringify({ ...JSON.parse(body || '{}'), seen: attempt.body.seen }));
       assert.ok(attempt.status !== 503 && attempt.status !== 504, attempt.text);
       return attempt;
     });
@@ -160,7 +160,7 @@ for (const name of SITES) {
   });
 }
 
-for (const release of ['0.3.0', '0.4.0', '0.5.0', '1.2.0']) {
+for (const release of ['0.3.0', '0.4.0', '0.5.0', '1.2.0', '2.0.0']) {
   test(`${release}: the archive restores, by the release's own plan if it made one`, async (t) => {
     const site = await openFixture(t, `${release}/site`);
     const [source, identity] = [site.path('archive'), ['--identity', site.path('age.key')]];

@@ -1,5 +1,5 @@
 // The business that a fixture leaves open. Each function begins some with the fixture's release, and
-// returns [name, function] pairs that finish it at level 9.
+// returns [name, function] pairs that finish it at level 9 or later.
 import assert from 'node:assert/strict';
 
 import { correction, hire, unique } from '../../e2e/staff/desk.js';
@@ -105,6 +105,38 @@ export async function ofStaff(site) {
       assert.equal((await boss.approve(approval)).body.status, 'approved');
       assert.equal(Number((await sendLateWin(site, 'settled')).replaces), 100);
       assert.deepEqual(await fundsOf(site, 'settled'), [100 - 10 + 120 + 7, 0]);
+    },
+  });
+}
+
+/** A win held for its voided stake, a debt, a label, and what notices must find. */
+export async function ofLevel10(site) {
+  const { home } = site;
+  const { send, read, funds, release } = moneyOf(home);
+  const agent = await hire(home, '1000');
+  for (const player of ['voided', 'debtor', 'noticed']) await site.addPlayer(player, 's2', '100');
+  await play(site, 'bets', 'voided', 'bet', '10', { round: 'r' });
+  await send('platform', 'transactions/voided-bet/void', { provider: 'demo', player: 'voided', reason: 'stuck' });
+  await play(site, 'wins', 'voided', 'win', '30', { round: 'r', bet: 'voided-bet' });
+  await play(site, 'wins', 'debtor', 'win', '50');
+  await play(site, 'bets', 'debtor', 'bet', '150');
+  await send('provider', 'rollbacks', { id: 'debtor-undone', player: 'debtor', currency: 'EUR', original: 'debtor-win' });
+  await send('platform', 'players/noticed/labels', { name: 'tier', value: 'gold', since: '2026-01-01T00:00:00Z' });
+  await agent.post('corrections', correction('noticed', '7'));
+  return Object.entries({
+    async 'the release of a held win takes its voided stake again'() {
+      assert.equal((await read('held-wins?player=voided')).wins[0].hold_cause, 'stake_voided');
+      await release('voided', 'voided-win');
+      assert.equal((await funds('voided')).available, 100 - 10 + 30);
+    },
+    async 'a deposit repays a debt'() {
+      await send('gateway', 'deposits', money('debtor', 'deposit', '80', { gateway: 'bank' }));
+      assert.deepEqual(await funds('debtor'), { balance: 30, available: 30, debt: 0 });
+    },
+    async 'a label and a notice are found'() {
+      assert.equal((await read('players/noticed/labels')).labels[0].value, 'gold');
+      const { body } = await agent.post('corrections', { ...correction('noticed', '9'), dry_run: true });
+      assert.deepEqual(body.notices.map(({ code }) => code), ['by_hand']);
     },
   });
 }

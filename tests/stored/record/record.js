@@ -4,8 +4,8 @@
 // shard, and what the release's tools made of them. Its expected.json has the ledgers, and two
 // lists of requests with their responses:
 // - `reads`, which the release itself answered;
-// - `business`, which finishes what the release left open. 1.2.0 answered those at level 9, while the
-//   cases in business.js asserted the results.
+// - `business`, which finishes what the release left open. 1.2.0 answered those at level 9, or a
+//   later release its own, while the cases in business.js asserted the results.
 import assert from 'node:assert/strict';
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -21,12 +21,12 @@ import { seededRandom, waitFor } from '../../e2e/support/util.js';
 import { runPass } from '../../upgrade/workload.js';
 import { WEBHOOK_PORT } from '../ports.js';
 import { archiveAndUpload, RCLONE_CONFIG } from '../remote.js';
-import { createDuplicates, eventCursor, merged, ofLevel2, ofLevel3, ofMoney, ofStaff, ordinary, repair, reportCursor } from './business.js';
+import { createDuplicates, eventCursor, merged, ofLevel2, ofLevel3, ofLevel10, ofMoney, ofStaff, ordinary, repair, reportCursor } from './business.js';
 import { helmValues, playbooks } from './deployment.js';
 import { moneyCases as money4 } from './money-0.4.0.js';
 import { moneyCases as money5 } from './money-0.5.0.js';
 import { moneyCases as money6 } from './money-0.6.0.js';
-import { createShard, Folder, mustRun, programOf, Site } from './site.js';
+import { createShard, Folder, hasLevel10, mustRun, programOf, Site } from './site.js';
 
 /** A tool runs before the open business begins. It may return what it does afterwards. */
 async function archive({ home, folder, release }) {
@@ -74,7 +74,7 @@ const withOpenBusiness = (shards, business, tools = []) => async (release, file)
   const site = await Site.start(release, shards);
   const steps = business.includes(merged) ? await merged(site) : [];
   if (site.isSharded) await site.home.ctlOk('shard', 'weight', 's2', 0); // the workload's players must share a shard
-  const pass = await runPass(site.home, () => site.home.nodes[0], { isFor010: true });
+  const pass = await runPass(site.home, () => site.home.nodes[0], { isFor010: !hasLevel10(release) });
   await site.checkpoint();
   const afterwards = [];
   for (const tool of tools) afterwards.push(await tool(site));
@@ -82,7 +82,7 @@ const withOpenBusiness = (shards, business, tools = []) => async (release, file)
   for (const finish of afterwards) await finish?.();
   const expected = await keep(site, { reads: await site.transcribe(() => read(site, pass)), business: [] });
 
-  await site.continueAtLevel9();
+  await site.resume();
   for (const [name, finish] of steps) expected.business.push({ name, exchanges: await site.transcribe(finish) });
   await site.stop();
   await site.folder.pack(file, expected);
@@ -193,6 +193,7 @@ const FIXTURES = {
   '1.2.0/site': withOpenBusiness(1, LATER, [archive, exportTables, publish]),
   '1.2.0/empty': empty,
   '1.2.0/lost': withLostSegment,
+  '2.0.0/site': withOpenBusiness(2, [...LATER, ofLevel10], [archive, exportTables, publish]),
 };
 
 for (const [name, record] of Object.entries(FIXTURES)) {

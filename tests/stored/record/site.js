@@ -12,6 +12,7 @@ import { statusOf, until } from '../../upgrade/support.js';
 import { BASE_PORTS } from '../ports.js';
 
 export const PATIENT = ['--timeout', '90s'];
+export const hasLevel10 = (release) => parseInt(release, 10) >= 2;
 export const treeOf = (release) => join(BUILD, `release-${release}`);
 export const programOf = (release, name) => join(treeOf(release), 'build', name);
 
@@ -33,10 +34,10 @@ export async function createShard(release, basePort) {
   return cluster;
 }
 
-/** What `cluster.seed` creates, with the release's own defaults. */
-async function seed(home) {
+/** What `cluster.seed` creates, with the release's own defaults, except that no bet needs a session. */
+async function seed(home, release) {
   await home.ok('operator', 'POST', '/v1/currencies', { code: 'EUR', scale: 5 });
-  await home.ok('operator', 'POST', '/v1/providers', { id: 'demo' });
+  await home.ok('operator', 'POST', '/v1/providers', { id: 'demo', ...hasLevel10(release) && { require_session: false } });
   await home.ok('operator', 'POST', '/v1/gateways', { id: 'bank' });
   for (const [role, name] of Object.entries({ provider: 'demo', gateway: 'bank', platform: 'office', auditor: 'audit' })) {
     home.keys[role] = await home.addKey(name, role);
@@ -74,7 +75,7 @@ export class Site extends Deployment {
     const home = await createShard(release, BASE_PORTS.home);
     const site = Object.assign(new Site(home), { release });
     await home.start();
-    await seed(home);
+    await seed(home, release);
     if (shards === 2) {
       const s2 = await createShard(release, BASE_PORTS.s2);
       s2.write('box.key', readFileSync(home.path('box.key')));
@@ -151,7 +152,9 @@ export class Site extends Deployment {
     return exchanges;
   }
 
-  async continueAtLevel9() {
+  /** Starts the killed nodes again: as 1.2.0 at level 9, unless they are newer. */
+  async resume() {
+    if (hasLevel10(this.release)) return this.each((cluster) => cluster.nodes[0].start().ready());
     await this.each((cluster) => {
       useRelease(cluster, '1.2.0');
       return cluster.nodes[0].start().ready();
