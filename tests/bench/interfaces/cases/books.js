@@ -1,5 +1,6 @@
 // Reads of the ledger itself: pages, events, exports, verification and backups.
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 
 import { book } from '../../../e2e/files/support.js';
 import { alike, api, ctl } from '../case.js';
@@ -29,6 +30,14 @@ const inPostgres = (query, least) => ({
 async function newest(trial) {
   const { transactions: [{ id }] } = await trial.call('platform', 'GET', 'players/regular/transactions?limit=1');
   return { newest: id };
+}
+
+/** Gives the saved tail a first transaction that the ledger lacks, as after a restore. @type {import('../case.js').Step} */
+async function loseFirst(trial) {
+  const path = trial.path('@.tail');
+  const lines = readFileSync(path, 'utf8').split('\n');
+  const first = lines.findIndex((line) => line.includes('"outcome":"applied"'));
+  writeFileSync(path, lines.map((line, i) => (i === first ? line.replace('"id":"', '"id":"lost-') : line)).join('\n'));
 }
 
 /** Doubles each shard's entries, with one new player. @type {import('../case.js').Step} */
@@ -66,6 +75,10 @@ export default [
     ctl('ledger save @.tail --from {tenth} --shard {shard}', { given: [lastTenth], output: '@.tail', shows: 'sample-bet' }),
     ctl('ledger compare @.tail --shard {shard}',
       { given: [lastTenth, command('ledger save @.tail --from {tenth} --shard {shard}')], shows: '"differences":[]', goal: 'client' })),
+  ctl('ledger compare @.tail --shard {shard}', {
+    who: 'operator', note: 'the last tenth, which differs from its start', shows: '"action":"resend"', goal: 'client',
+    given: [lastTenth, command('ledger save @.tail --from {tenth} --shard {shard}'), loseFirst],
+  }),
   ctl('publish @ --webhook {webhook} --secret-file webhook.secret --since {yesterday}T23:00:00Z', published),
   ctl('publish @ --webhook {webhook} --secret-file webhook.secret --type player.limit_changed', published),
 
