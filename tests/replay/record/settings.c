@@ -1,10 +1,11 @@
 /* Sends the recorder random commands that the other recorded programs leave out, at every level:
- * rates, notes, a dialect's settings, re-encryptions, compliance's lock and reindexing. Needs 0.6.0
- * or later.
+ * rates, notes, labels, a dialect's settings, re-encryptions, compliance's lock and reindexing.
+ * Needs 2.0.0 or later.
  */
 #include "statemachine/state/index.h"
 #include "statemachine/types/dialect/secret.h"
 #include "statemachine/types/dialect/settings.h"
+#include "statemachine/types/label.h"
 #include "statemachine/types/rate.h"
 #include "statemachine/types/staff/note.h"
 #include "statemachine/types/staff/rights.h"
@@ -41,6 +42,16 @@ static struct command change_note(struct chance *chance, struct bytes *out)
         c.payload = slice_of_bytes(out);
     }
     return c;
+}
+
+static struct command set_label(struct chance *chance, struct bytes *out)
+{
+    const struct label label = {.name = ONE_OF(chance, "tier", "country"),
+                                .value = ONE_OF(chance, "a", "b"),
+                                .since_ms = chance_below(chance, 3) * 900000};
+
+    (void)out;
+    return label_command(ONE_OF(chance, "ann", "ben", "nobody"), label);
 }
 
 static struct command change_dialect(struct chance *chance, struct bytes *out)
@@ -97,7 +108,7 @@ static struct command lock_or_close(struct chance *chance, struct bytes *out)
 static bool send_one(struct chance *chance, struct fixture *f)
 {
     static struct command (*const makers[])(struct chance *, struct bytes *) = {
-        set_rate, change_note, change_dialect, reencrypt, add_staff_key, lock_or_close};
+        set_rate, change_note, set_label, change_dialect, reencrypt, add_staff_key, lock_or_close};
     const struct slice sender = ONE_OF(chance, "agent", "officer");
     struct bytes buffer = {0};
     struct command c =
