@@ -45,13 +45,21 @@ test('the events of a player with the key’s name hide nothing', async () => {
   assert.equal(outcome(await boss.approve(stolen)), 'requester_disabled');
 });
 
+/** The home shard may have an unallocated payment of the player, which the approver is told first. */
+async function approveUnchecked(approval) {
+  const approve = (seen) => s2.nodes[0].request(boss.credential, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'r', seen });
+  const { body } = await approve();
+  assert.deepEqual(body.notices.map(({ code }) => code), ['unchecked']);
+  return approve(body.seen);
+}
+
 test('another shard approves while the home shard does not answer', async (t) => {
   const clerk = await hire(home, '100');
   await site.addPlayer('al', 's2');
   const approval = await clerk.ask('corrections', correction('al', '200'));
   home.nodes[0].process.kill('SIGSTOP');
   t.after(() => home.nodes[0].process.kill('SIGCONT'));
-  const response = await s2.nodes[0].request(boss.credential, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'r' });
+  const response = await approveUnchecked(approval);
   assert.equal(response.body.status, 'approved', response.text);
 });
 
@@ -60,6 +68,6 @@ test('another shard approves while the home shard is down', async () => {
   await site.addPlayer('ann', 's2');
   const approval = await clerk.ask('corrections', correction('ann', '200'));
   await home.nodes[0].kill();
-  const response = await s2.nodes[0].request(boss.credential, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'r' });
+  const response = await approveUnchecked(approval);
   assert.equal(response.body.status, 'approved', response.text);
 });
