@@ -7,7 +7,7 @@ export default [
   page('overview', { shows: 'EUR' }),
   page('players', { shows: 'heavy' }),
   page('attention', { shows: 'sample' }),
-  page('attention?queue=withdrawals', { shows: 'sample-out' }),
+  page('attention?queue=withdrawals', { shows: 'Confirm' }),
   page('approvals', { shows: 'agent' }),
   page('due-diligence?measure=deposits&amount=20&currency=EUR', { check: (_, { text }) => assert.match(text, /p\d+/) }),
   page('payments', { shows: 'sample-in' }),

@@ -37,12 +37,13 @@ export default [
   alike({ shows: '"id":"sample-free"' },
     api('GET /v1/players/sample/free-rounds'), ctl('free-rounds list sample'), api('GET /v1/free-rounds/sample-free'), ctl('free-rounds show sample-free')),
   alike({ shows: '"id":"sample-grant"' }, api('GET /v1/grants/sample-grant?provider=acme'), ctl('grant show acme sample-grant')),
-  alike({ shows: '"id":"{session}"' },
-    api('GET /v1/sessions'), ctl('session list'), api('GET /v1/sessions?status=active'), api('GET /v1/sessions/{session}'), ctl('session show {session}')),
+  // With two shards, a first page may end before the sample player's shard.
+  alike({ shows: '"state":"active"' }, api('GET /v1/sessions'), ctl('session list'), api('GET /v1/sessions?status=active')),
+  alike({ shows: '"id":"{session}"' }, api('GET /v1/sessions/{session}'), ctl('session show {session}')),
   api('GET /v1/sessions?provider=acme', none('sessions')),
   api('GET /v1/sessions?status=closed', none('sessions')),
 
-  alike({ shows: '"id":"sample-out"' }, api('GET /v1/withdrawals'), ctl('withdrawal list'), api('GET /v1/withdrawals?status=pending')),
+  alike({ shows: '"type":"withdrawal"' }, api('GET /v1/withdrawals'), ctl('withdrawal list'), api('GET /v1/withdrawals?status=pending')),
   api('GET /v1/withdrawals?status=pending&notices=true', { who: 'boss', shows: '"notices":[' }),
   api('GET /v1/withdrawals?status=cancelled', none('withdrawals')),
   api('GET /v1/withdrawals?gateway=adyen', none('withdrawals')),
