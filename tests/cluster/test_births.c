@@ -94,15 +94,24 @@ static void wait_told(struct test *t)
 
 static void last_bet_is_there(struct test *t)
 {
+    const uint64_t limit = test_now_us() + (uint64_t)LIMIT_S * 1000000;
     json_t *json = NULL;
+    long status;
     char url[URL_MAX], body[200];
 
     cluster_url(&t->cluster, t->behind, url, "/v1/bets");
     snprintf(body, sizeof body,
              "{\"id\":\"bet-%d\",\"player\":\"p0\",\"currency\":\"EUR\",\"amount\":\"1\"}",
              2 * BETS - 1);
-    if (http_call(&t->http, "POST", url, t->cluster.provider_key, body, &json) != 200 ||
-        !json_is_true(json_object_get(json, "replayed"))) {
+    /* A node that has not yet applied the start of its log answers 503. */
+    while ((status = http_call(&t->http, "POST", url, t->cluster.provider_key, body, &json)) ==
+               503 &&
+           test_now_us() < limit) {
+        json_decref(json);
+        json = NULL;
+        usleep(LOOK_US);
+    }
+    if (status != 200 || !json_is_true(json_object_get(json, "replayed"))) {
         cluster_die(&t->cluster, "an acknowledged bet is lost: %s", t->http.body);
     }
     json_decref(json);
