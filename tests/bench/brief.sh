@@ -1,5 +1,7 @@
 #!/bin/bash
-# Runs every benchmark program for a moment, so that none breaks unnoticed. No figure is judged.
+# Runs every benchmark program in C for a moment, so that none breaks unnoticed. No figure is judged.
+# It also runs the scripts that can end within seconds. The others need root, install a peer or
+# have long fixed phases, and run only when a release is measured.
 #
 #   tests/bench/brief.sh BUILD
 set -euo pipefail
@@ -30,7 +32,9 @@ for source in tests/bench/bench_*.c; do
     [[ $given == by\ * ]] || commands+=("$build/tests/bench/bench_$name $given")
 done
 for script in "reports/search.js 1000 200" "latency/background.js 4000 1" "dialects/rate.js 100 1 4" \
-    "files/reconcile.js 2000" "files/import.js 1000 2000" "notices.js 1 10 100"; do
+    "files/reconcile.js 2000" "files/import.js 1000 2000" "notices.js 1 10 100" \
+    "archive/overhead.js 200 1" "archive/memory.js 4000" "reports/month.js 4000" "reports/overhead.js 200 100" \
+    "reports/download.js 1000" "console/pages.js 200" "metrics/cost.js 3"; do
     commands+=("node tests/bench/$script")
 done
 # Most of the time is spent waiting for a calm disk or a checkpoint.

@@ -23,6 +23,6 @@ for unit in machine_shard machine_handover machine_secrets; do
     record "$unit"
 done
 # A level that takes the same edges as the level before it must be saved too.
-! grep -q FEATURE_LEVEL_6 statemachine/base/feature_level.h || REPLAY_KEEP_ALL=1 record settings
+! grep -q FEATURE_LEVEL_10 statemachine/base/feature_level.h || REPLAY_KEEP_ALL=1 record settings
 record model 60000 1
 record laws 500 1
