@@ -194,6 +194,7 @@ static int record_row(struct step *step, struct slice key)
 {
     struct record r;
 
+    step->n_rows++; /* these records lie far apart, so each costs the expansion of a block */
     if (indexed_record(step, key, &r) != 0) {
         return -1;
     }
