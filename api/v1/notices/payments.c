@@ -8,12 +8,15 @@
 #include "api/v1/notices/facts.h"
 
 #include <stdio.h>
+#include <sys/param.h>
 
 #include "api/v1/listing.h"
 #include "api/v1/shards/levels.h"
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/metadata.h"
 #include "statemachine/types/texts.h"
+
+enum { OTHER_SHARD_WAIT_MS = 1500 }; /* outlasts an ordinary election */
 
 static void note_sent_back(struct listing *l, const struct listed *listed)
 {
@@ -108,10 +111,8 @@ static int read_pages(struct facts *f, enum unallocated_status status)
 }
 
 /* The open payments come first, so that one that is refunded meanwhile is not missed. */
-static int read_shard(struct facts *f)
+static int read_shard(struct facts *f, int level)
 {
-    const int level = shard_level_in_force(f->x);
-
     if (level < 0 || read_pages(f, UNALLOCATED_OPEN) != 0) {
         return -1;
     }
@@ -126,22 +127,27 @@ static int read_shard(struct facts *f)
     return read_pages(f, UNALLOCATED_REFUNDED);
 }
 
+/* An outage of another shard stops no work, and delays it only briefly. */
 int payments_read(struct facts *f)
 {
     struct exchange *x = f->x;
     const unsigned own = x->shard, count = routing_shard_count(x);
     bool is_whole = true;
 
-    if (read_shard(f) != 0) {
+    if (read_shard(f, (int)f->level) != 0) {
         return -1;
     }
+    const unsigned timeout_ms = x->timeout_ms;
+
     for (x->shard = SHARD_HOME; count > 1 && x->shard <= count; x->shard++) {
-        if (x->shard != own && read_shard(f) != 0) { /* another shard's outage stops no work */
+        x->timeout_ms = MIN(timeout_ms, OTHER_SHARD_WAIT_MS);
+        if (x->shard != own && read_shard(f, shard_level_in_force(x)) != 0) {
             x->problem = (struct problem){0};
             is_whole = false;
         }
     }
     x->shard = own;
+    x->timeout_ms = timeout_ms;
     if (!is_whole) {
         judge_unreached_shard(f);
     }
