@@ -11,8 +11,8 @@
 #include <sys/socket.h>
 
 #include "api/http/descriptors.h"
-#include "consensus/os/system_clock.h"
 #include "consensus/os/monotonic.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 
 enum {

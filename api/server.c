@@ -15,7 +15,6 @@
 #include "api/connection.h"
 #include "api/http/descriptors.h"
 #include "api/router/routes.h"
-#include "consensus/os/system_clock.h"
 #include "api/adapters/registry.h"
 #include "api/dialect/endpoints.h"
 #include "api/launch/game_cache.h"
@@ -24,6 +23,7 @@
 #include "api/monitor/deputy.h"
 #include "api/monitor/monitor.h"
 #include "api/shard/poller.h"
+#include "consensus/os/system_clock.h"
 
 enum {
     HEADER_MAX = 2 * HEAD_MAX, /* head_check answers 413; CivetWeb would answer 400 */

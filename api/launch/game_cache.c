@@ -29,8 +29,8 @@
 #include "api/launch/game_fetch.h"
 #include "api/metrics/series.h"
 #include "consensus/os/monotonic.h"
-#include "statemachine/base/alloc.h"
 #include "consensus/os/system_clock.h"
+#include "statemachine/base/alloc.h"
 
 enum {
     RETRY_S = 30,          /* after a failed fetch */

@@ -13,9 +13,9 @@
 #include <sodium.h>
 #include <sys/param.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/dialect/issuer.h"
 #include "api/dialect/launch_setup.h"
+#include "consensus/os/system_clock.h"
 
 enum {
     PAGE_TIMEOUTS = 6, /* a page may take this many times launch_timeout_ms */

@@ -15,8 +15,8 @@
 
 #include <sodium.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/monitor/monitor.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 enum { ASK_TIMEOUT_US = 2000000, COPY_TIMEOUT_US = 20000000, JOIN_ATTEMPTS = 8, TIE_BITS = 20 };

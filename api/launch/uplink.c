@@ -16,10 +16,10 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/dialect/launch_setup.h"
 #include "api/http/outbound.h"
 #include "api/metrics/series.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 
 enum { IDLE_MAX = 4, GRACE_US = 1000000, LOGIN_VALUES_MAX = 4096 };

@@ -11,9 +11,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/metrics/metrics.h"
 #include "api/metrics/metrics_private.h"
+#include "consensus/os/system_clock.h"
 
 static bool read_text(const char *path, char *text, size_t size)
 {

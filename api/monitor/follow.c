@@ -17,9 +17,9 @@
 
 #include <stdio.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/monitor/roster.h"
 #include "api/shard/catalogue.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 enum {

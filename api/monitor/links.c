@@ -17,9 +17,9 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/shard/fence.h"
 #include "api/shard/health.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/split.h"
 

@@ -20,9 +20,9 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/http/thread_stack.h"
 #include "api/shard/health.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 
 enum {

@@ -15,13 +15,13 @@
  * succeeds. */
 #include "api/request/shard_choice.h"
 
-#include "consensus/os/system_clock.h"
 #include "api/request/parameters.h"
 #include "api/shard/catalogue.h"
 #include "api/shard/claims.h"
 #include "api/shard/directory.h"
 #include "api/shard/owner.h"
 #include "api/shard/split.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 struct shard_call routing_call(struct exchange *x)

@@ -3,8 +3,8 @@
  * RPC_POOL_FULL and RPC_STUCK come at once, and mean that nothing was sent. The limit of a pool is
  * soft. A principal with less than a quarter of the limit in flight may exceed the limit by half,
  * so that one busy provider cannot shut out the others. */
-#include "consensus/os/system_clock.h"
 #include "api/shard/client_private.h"
+#include "consensus/os/system_clock.h"
 
 static bool is_stuck(struct pool *pool)
 {

@@ -13,9 +13,9 @@
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/ledger_time.h"
 #include "statemachine/types/level.h"
-#include "consensus/os/system_clock.h"
 
 static bool near(uint64_t a_ms, uint64_t b_ms, int64_t tolerance_ms)
 {

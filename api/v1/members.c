@@ -3,11 +3,11 @@
 #include <stdio.h>
 
 #include "api/v1/audit.h"
-#include "consensus/os/system_clock.h"
 #include "api/request/fields.h"
 #include "api/v1/handlers.h"
 #include "api/request/parameters.h"
 #include "api/v1/render.h"
+#include "consensus/os/system_clock.h"
 
 static int record_change(struct exchange *x, const struct member_change *change)
 {

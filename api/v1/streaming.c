@@ -10,8 +10,8 @@
 
 #include <sodium.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/request/submit.h"
+#include "consensus/os/system_clock.h"
 
 /* Without this check, the stream of a misspelt player, or of a player on another shard, would stay
  * silent for ever. */

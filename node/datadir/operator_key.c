@@ -13,8 +13,8 @@
 #include <sodium.h>
 
 #include "api/auth/credential.h"
-#include "consensus/os/system_clock.h"
 #include "cluster-config/config/secret.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/types/query.h"
 
 /* Why a node would refuse the key, or NULL. */

@@ -4,8 +4,8 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/monitor/deputy.h"
+#include "consensus/os/system_clock.h"
 #include "node/os/folders.h"
 #include "node/reporting/database/database.h"
 #include "node/reporting/read_model_private.h"

@@ -7,9 +7,9 @@
 #include <stdlib.h>
 #include <uv.h>
 
-#include "consensus/os/system_clock.h"
 #include "consensus/os/background.h"
 #include "consensus/os/monotonic.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/failpoint.h"
 

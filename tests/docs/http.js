@@ -58,8 +58,9 @@ function fields(heading, schema, linked) {
   return rows.length > 0 && table([heading, 'Type', 'Meaning'], rows);
 }
 
-function callers({ method, description = '', 'x-florin-roles': roles, 'x-florin-scopes': stated }) {
-  if (roles.length === 0) return description.startsWith('Needs no key only') ? 'Needs a key beyond loopback.' : 'An API key is not required.';
+function callers({ method, operationId, 'x-florin-roles': roles, 'x-florin-scopes': stated }) {
+  if (operationId === 'getMetrics') return 'Needs a key beyond loopback.';
+  if (roles.length === 0) return 'An API key is not required.';
   const scopes = stated ?? (method === 'GET' && roles.includes('platform') ? ['read'] : []);
   return `Roles: ${roles.join(', ')}.${scopes.length > 0 ? ` Scopes: ${list(scopes)}.` : ''}`;
 }

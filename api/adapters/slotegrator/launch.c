@@ -13,8 +13,8 @@
 #include <limits.h>
 #include <stdio.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/codec/urlencoded.h"
+#include "consensus/os/system_clock.h"
 
 void slotegrator_add(struct bytes *form, const char *name, struct slice value)
 {

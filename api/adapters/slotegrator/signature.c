@@ -11,8 +11,8 @@
 
 #include <stdlib.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/codec/urlencoded.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 enum { SKEW_MAX_S = 30, SIGNED_HEADERS = 3 };

@@ -1,9 +1,9 @@
 /* GET /v1/games and GET /v1/tables. */
-#include "consensus/os/system_clock.h"
 #include "api/launch/game_cache.h"
 #include "api/request/parameters.h"
 #include "api/v1/launch/callee.h"
 #include "api/v1/launch/handlers.h"
+#include "consensus/os/system_clock.h"
 
 enum { PAGE_DEFAULT = 100 };
 

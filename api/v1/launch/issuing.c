@@ -20,10 +20,10 @@
 
 #include <stdio.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/dialect/launch_setup.h"
 #include "api/request/submit.h"
 #include "api/v1/launch/callee.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/types/dialect/play.h"
 
 enum { PAGES_MAX = 25 };

@@ -4,13 +4,13 @@
  * the provider's call fails, the session is closed again. A demo needs no session. Whoever has a
  * game's URL can play as the player, so the URL is put only into the response, and is never stored
  * or logged. */
-#include "consensus/os/system_clock.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/v1/launch/callee.h"
 #include "api/v1/launch/handlers.h"
 #include "api/v1/launch/request.h"
 #include "api/v1/render.h"
+#include "consensus/os/system_clock.h"
 
 /* Only a few requests with large bodies are served at a time. This limit keeps a request that waits
  * for a hung provider from being one of them. */

@@ -2,11 +2,11 @@
 #include <sys/param.h>
 
 #include "api/codec/body.h"
-#include "consensus/os/system_clock.h"
 #include "api/launch/game_cache.h"
 #include "api/request/submit.h"
 #include "api/v1/launch/callee.h"
 #include "api/v1/launch/issuing.h"
+#include "consensus/os/system_clock.h"
 
 enum { DAY_S = 86400, GAMES_WAIT_MS = 2000 };
 

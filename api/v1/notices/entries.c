@@ -130,8 +130,8 @@ static bool books_request(const struct facts *f, const struct record *r)
     if (r->type != c->type) {
         return false;
     }
-    if (c->id.len ==
-        0) { /* a gateway's partial reversal names the original too, but has its own id */
+    /* A gateway's partial reversal names the original too, but has an id of its own. */
+    if (c->id.len == 0) {
         return slice_equal(record_id_stem(r), c->original) &&
                (c->gateway.len == 0 || slice_equal(r->gateway, c->gateway));
     }

@@ -4,9 +4,9 @@
 #include <inttypes.h>
 
 #include "api/codec/time.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/files/scratch.h"
 #include "api/v1/reports/output.h"
-#include "consensus/os/system_clock.h"
 
 _Static_assert((int)REPORT_COLUMNS_MAX <= XLSX_COLUMNS_MAX, "a workbook takes every column");
 

@@ -12,8 +12,8 @@
 
 #include <sodium.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/request/submit.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 int map_edit_begin(struct map_edit *edit, struct exchange *x, bool repairing)

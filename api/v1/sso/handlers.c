@@ -24,7 +24,6 @@
 #include <sodium.h>
 #include <stdio.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/request/fields.h"
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
@@ -32,6 +31,7 @@
 #include "api/v1/sso/oidc.h"
 #include "api/v1/staff/key_rights.h"
 #include "api/v1/staff/key_owner.h"
+#include "consensus/os/system_clock.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 

@@ -19,9 +19,9 @@
 #include <stdio.h>
 
 #include "api/codec/body.h"
-#include "consensus/os/system_clock.h"
 #include "api/codec/urlencoded.h"
 #include "api/v1/sso/fetch.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
 enum { DIGEST_SIZE = 44, URL_SIZE = SSO_TEXT_MAX + 64, ERROR_TEXT_MAX = 48 };

@@ -9,8 +9,7 @@
 
 enum { PAGE = 1000 };
 
-/* What the principal's earlier keys show. Each expiry is an API key's, and is 0 if there is none.
- */
+/* What the principal's earlier keys show. Each expiry is an API key's; 0 means none. */
 struct owner {
     bool has_keys, is_person, has_access;
     bool has_this_key; /* the request is a repeat, or links the same subject again */

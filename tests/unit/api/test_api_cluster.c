@@ -1,6 +1,6 @@
 /* The cluster as operators see and change it: status, members, leadership. */
-#include "tests/unit/support/api_fixture.h"
 #include "consensus/os/system_clock.h"
+#include "tests/unit/support/api_fixture.h"
 
 static void the_cluster_is_shown(void **state)
 {

@@ -7,8 +7,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/throttle/delays.h"
+#include "consensus/os/system_clock.h"
 
 enum { ROOM = 4, DELAY_US = 100000 };
 

@@ -3,8 +3,8 @@
 
 #include "api/backend/reports.h"
 #include "api/monitor/deputy.h"
-#include "consensus/os/system_clock.h"
 #include "api/request/relay.h"
+#include "consensus/os/system_clock.h"
 
 static struct backend backend;
 static struct api_server *server;

@@ -7,9 +7,9 @@
 
 #include <unistd.h>
 
-#include "consensus/os/system_clock.h"
 #include "api/shard/coalesce.h"
 #include "api/shard/health.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/base/alloc.h"
 #include "statemachine/types/level.h"
 #include "tests/unit/support/command_fixture.h"
