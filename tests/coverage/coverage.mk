@@ -6,7 +6,7 @@ COVERED  := --no-print-directory BUILD=$(COVERAGE) DEV=1 DEFINES=--coverage CCAC
 # A sample that favours the data directory's tools, which unit tests hardly reach.
 COVERED_E2E := $(patsubst %,tests/e2e/%.test.js,back-office money replicas archive/disaster doctor/cluster \
     dialects/checklist files/reconcile dns reopening/skip restore/cluster restore/site restore/site-shards \
-    restore/verify-later restore/divergence shards/handover shards/restore shards/strays \
+    restore/verify-later restore/divergence shards/handover shards/restore \
     shards/money/missing-wins shards/money/withdrawals)
 
 coverage: ## measure coverage (as root: installs gcovr); ADD='e2e ONLY=sso' adds a suite to the last run
