@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { waitFor } from '../e2e/support/util.js';
 import { assertExtends } from './support.js';
 
-const VOLATILE = /^(seq|next|at|\w+_at|previous|revision|\w*hash|\w*token|secret|credential|title|detail)$/;
+const VOLATILE = /^(seq|last_seq|next|at|\w+_at|previous|revision|\w*hash|\w*token|secret|credential|title|detail)$/;
 const SECRET = '0123456789abcdef0123456789abcdef';
 
 /** In paths and bodies, "~" stands for the pass's unique tag. */
