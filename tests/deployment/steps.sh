@@ -131,8 +131,10 @@ create_secrets_with_remote() {
     operator "mkdir -m 700 secrets; printf '%s\n' '[offsite]' 'type = webdav' 'url = http://$WORKSTATION:8080' >secrets/rclone.conf"
 }
 
+# The workstation has that release meanwhile, because its nodes refuse this florinctl's deposit.
 set_up_by_hand() {
     local host jobs=()
+    on "$WORKSTATION" 'dpkg -i /home/admin/old.deb' &>>"$work/apt.log"
     # shellcheck disable=SC2046 # words
     bare_hosts $(all_hosts)
     for host in $(all_hosts); do
@@ -154,6 +156,7 @@ set_up_by_hand() {
         florinctl --json key add games provider | jq -r .credential >games.key
         florinctl --key-file backoffice.key player add ann EUR
         florinctl --key-file backoffice.key deposit ann-1 ann EUR 1000 bank" >/dev/null
+    on "$WORKSTATION" 'dpkg -i /home/admin/florin.deb' &>>"$work/apt.log"
     mkdir -p "$bets"
     cp "$home/production/secrets/pki/ca.crt" "$bets/"
     cp "$home/production/secrets/games.key" "$bets/studio.key"
