@@ -81,6 +81,11 @@ test('no two components share a name in Go, where oapi-codegen puts all in one p
   assert.deepEqual(names.filter((name, i) => names.indexOf(name) !== i), []);
 });
 
+test('no object is named NewX beside an object X, because NewX is the constructor of X in Go', () => {
+  const objectNames = Object.keys(schemas).filter((name) => schemas[name].properties);
+  assert.deepEqual(objectNames.filter((name) => objectNames.includes(`New${name}`)), []);
+});
+
 test('each type of batch item has the fields of its single operation, and the flat item has them all', () => {
   for (const name of ['Bet', 'Win', 'Rollback', 'Atomic']) {
     const { properties } = schemas[`Batch${name}`];
