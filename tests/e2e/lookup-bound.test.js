@@ -15,5 +15,5 @@ test('an id that more players have than one search reads is not called unknown',
   const key = await cluster.addKey('counting', 'provider');
   await book(cluster, players.length, (i) => ({ type: 'win', id: '1', player: players[i], currency: 'EUR', amount: '0' }), key);
   const { body } = await cluster.request('auditor', 'GET', '/v1/transactions/1?provider=other');
-  assert.match(body.detail, /Add `provider` and `player`/);
+  assert.match(body.detail, /Add `player`, and `provider` or `gateway`/);
 });
