@@ -12,7 +12,7 @@ CHECK_UNTIMED := interfaces-covered 'model N=20000' 'laws N=50' sim-guards 'sim 
 # On a busy machine, count-node cannot tell a costlier bet from the node's timers.
 SLOW_ALONE   := count-node
 # The suites that need no further build come first, and the other builds are made beside them.
-# jepsen-short and bench-brief mostly wait, so they share a step.
+# jepsen-short and bench-brief mostly wait, so each shares its step with another suite.
 SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console \
                 flips-check cluster-slow stored-test interfaces-test \
                 after:asan-programs asan-unit failpoints e2e-asan \
