@@ -30,7 +30,7 @@ struct xlsx_table {
     size_t n_columns;
     const struct xlsx_parameter {
         const char *name, *value;
-    } * parameters; /* for a last sheet, if there are any */
+    } *parameters; /* for a last sheet, if there are any */
     size_t n_parameters;
 
     const char *directory; /* for temporary files */

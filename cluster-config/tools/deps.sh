@@ -46,7 +46,7 @@ want_group() {
     test)
         want_group check
         # systemd for systemd-analyze; ccache shortens rebuilds.
-        wanted+=(valgrind clang clang-format clang-tidy shellcheck systemd git jq
+        wanted+=(valgrind clang clang-format-22 clang-tidy shellcheck systemd git jq
             ccache postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
             pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site

@@ -29,15 +29,14 @@ below() { # PATTERN FOLDER...: the matching files at any depth
 mapfile -t sources < <(below '*.[ch]' $rooms tests)
 n_sources=$((${#sources[@]} - 1))
 
-# --- format. Versions of clang-format differ in details; 14 (bookworm's) is the one we use.
-version=$(clang-format --version 2>/dev/null | sed -n 's/.*version \([0-9]*\).*/\1/p')
-if [ "$version" = 14 ]; then
+# --- format. Versions of clang-format differ in details, and both Debian releases have 22.
+if clang-format-22 --version &>/dev/null; then
     # All at once: it takes longer to start than to look at a file.
-    said=$(clang-format --dry-run -Werror "${sources[@]}" 2>&1) ||
-        found "the formatting is off; to mend it, run: clang-format -i" \
+    said=$(clang-format-22 --dry-run -Werror "${sources[@]}" 2>&1) ||
+        found "the formatting is off; to mend it, run: clang-format-22 -i" \
             "$(sed -n 's/^\([^:]*\):[0-9]*:[0-9]*: error:.*/\1/p' <<<"$said" | sort -u | paste -sd' ')"
 else
-    skipped+=("formatting (needs clang-format 14, found ${version:-none})")
+    skipped+=("formatting (needs clang-format-22)")
 fi
 
 # --- includes point one way: node -> api, consensus, cluster-config -> statemachine.

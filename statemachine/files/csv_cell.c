@@ -25,8 +25,8 @@ static bool needs_apostrophe(struct slice text)
 static bool needs_quotes(struct slice text)
 {
     /* Spreadsheets in some locales split on semicolons and tabs. */
-    static const bool is_special[UINT8_MAX + 1] = {
-        [','] = true, [';'] = true, ['\t'] = true, ['"'] = true, ['\r'] = true, ['\n'] = true};
+    static const bool is_special[UINT8_MAX + 1] = {[','] = true, [';'] = true,  ['\t'] = true,
+                                                   ['"'] = true, ['\r'] = true, ['\n'] = true};
     bool found = slice_trimmed(text).len != text.len;
 
     for (size_t i = 0; i < text.len; i++) {

@@ -423,8 +423,8 @@ static uint8_t *expand_hex(uint8_t *out, const uint8_t *from, size_t bytes)
         store_le64(out, expand_8_digits(from));
     }
     for (size_t i = 0; i < bytes; i++) {
-        *out++ = (uint8_t) "0123456789abcdef"[from[i] >> 4];
-        *out++ = (uint8_t) "0123456789abcdef"[from[i] & 15];
+        *out++ = (uint8_t)"0123456789abcdef"[from[i] >> 4];
+        *out++ = (uint8_t)"0123456789abcdef"[from[i] & 15];
     }
     return out;
 }

@@ -1,7 +1,7 @@
 /* Bonuses in every state but expired, and regulars who go on wagering theirs. */
 #include "tests/demo/demo.h"
 
-#define EUROS(n) ((n)*PROVIDER_UNIT)
+#define EUROS(n) ((n) * PROVIDER_UNIT)
 #define WEIGHTS  "casino"
 
 enum { WEEK_S = 7 * 86400, EVERY_NTH_REGULAR = 5 };

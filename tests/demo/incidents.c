@@ -1,7 +1,7 @@
 /* One of each case that support and finance deal with. */
 #include "tests/demo/demo.h"
 
-#define EUROS(n) ((n)*PROVIDER_UNIT)
+#define EUROS(n) ((n) * PROVIDER_UNIT)
 
 /* Deposits 100, and places a bet that the caller may settle. */
 static struct demo_round open_round(struct demo *d, const struct demo_player *p, int64_t stake)

@@ -77,14 +77,14 @@ test('tidy with a stamp checks what has changed since its last clean run, and na
   const tree = (file, text) => plant(`tree/${file}`, text);
   const script = tree('cluster-config/tools/tidy.sh', readFileSync(join(ROOT, 'cluster-config/tools/tidy.sh')));
   chmodSync(tree('cluster-config/tools/includes.sh', '#!/bin/sh\n'), 0o755);
-  const other = tree('bin/clang-format', '#!/bin/sh\necho clang-format version 19.1\n');
-  chmodSync(other, 0o755);
-  const env = { PATH: `${dirname(other)}:${process.env.PATH}` };
+  const missing = tree('bin/clang-format-22', '#!/bin/sh\nexit 127\n');
+  chmodSync(missing, 0o755);
+  const env = { PATH: `${dirname(missing)}:${process.env.PATH}` };
   const tidy = async () => (await run('bash', [script, join(dir, 'stamp')], { env })).stdout;
   const date = (file, seconds) => utimesSync(file, seconds, seconds);
 
   date(tree('node/old.c', 'int old;\n'), 1);
-  assert.match(await tidy(), /^tidy: 1 files, nothing to say; not checked: formatting .*found 19/m);
+  assert.match(await tidy(), /^tidy: 1 files, nothing to say; not checked: formatting .*clang-format-22/m);
   assert.match(await tidy(), /^tidy: 0 files, nothing to say; not checked: unchanged files/m);
   date(join(dir, 'stamp'), 2);
   tree('node/new.c', '#include <raft.h>\nstatic int counter;\n');

@@ -15,11 +15,8 @@ struct property {
     unsigned level; /* 3: the only one that has these rules; 4 or more: the first; 0: any */
 };
 
-#define PROPERTY_AT(only, function)                                                                \
-    {                                                                                              \
-        .name = #function, .run = (function), .level = (only)                                      \
-    }
-#define PROPERTY(function) PROPERTY_AT(0, function)
+#define PROPERTY_AT(only, function) {.name = #function, .run = (function), .level = (only)}
+#define PROPERTY(function)          PROPERTY_AT(0, function)
 
 struct law {
     const char *name;

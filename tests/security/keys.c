@@ -112,7 +112,7 @@ static void other_roles(struct attack *a)
         {"PATCH", "/v1/players/p1", RIVAL_KEY}, {"GET", "/v1/players/p1/transactions", RIVAL_KEY},
     };
     const char *platform = a->cluster.platform_key;
-    const char *operator= a->cluster.operator_key;
+    const char *operator = a->cluster.operator_key;
     size_t i;
 
     for (i = 0; i < sizeof forbidden / sizeof *forbidden; i++) {

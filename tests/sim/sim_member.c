@@ -9,8 +9,7 @@
 
 enum { OPERATOR_EVERY_US = 1500000 };
 
-struct operator
-{
+struct operator {
     struct ticket *ticket; /* NULL: none open */
     uint64_t number;       /* of the ticket */
     struct node *node;
@@ -28,8 +27,8 @@ static void act_later(struct world *w)
 
 void operator_start(struct world *w)
 {
-    w->operator= calloc(1, sizeof *w->operator);
-    if (w->operator== NULL) {
+    w->operator = calloc(1, sizeof *w->operator);
+    if (w->operator == NULL) {
         abort();
     }
     if (w->profile.members) {
@@ -39,7 +38,7 @@ void operator_start(struct world *w)
 
 void operator_free(struct world *w)
 {
-    if (w->operator!= NULL && w->operator->ticket != NULL) {
+    if (w->operator != NULL && w->operator->ticket != NULL) {
         ticket_release(w->operator->ticket);
     }
     free(w->operator);
@@ -63,7 +62,7 @@ static bool holds(const struct member_fact *fact, const struct member_change *c)
 }
 
 /* Done means: so it was at some moment since the question. */
-static void check_done(struct world *w, const struct operator* o)
+static void check_done(struct world *w, const struct operator *o)
 {
     const struct check *c = w->check;
     uint64_t i;
@@ -81,7 +80,7 @@ static void check_done(struct world *w, const struct operator* o)
 
 static void finish(struct world *w, enum ticket_result result)
 {
-    struct operator* o = w->operator;
+    struct operator *o = w->operator;
     struct member_answer answer;
     struct fault fault;
 
@@ -105,7 +104,7 @@ static void finish(struct world *w, enum ticket_result result)
 
 void operator_look(struct world *w, struct node *n)
 {
-    struct operator* o = w->operator;
+    struct operator *o = w->operator;
 
     if (o->ticket != NULL && o->node == n && o->life == n->life && ticket_is_done(o->ticket)) {
         finish(w, o->ticket->result);
@@ -114,7 +113,7 @@ void operator_look(struct world *w, struct node *n)
 
 void operator_lost(struct world *w, struct node *n)
 {
-    struct operator* o = w->operator;
+    struct operator *o = w->operator;
 
     if (o->ticket != NULL && o->node == n && o->life == n->life) {
         finish(w, RESULT_UNKNOWN);
@@ -123,7 +122,7 @@ void operator_lost(struct world *w, struct node *n)
 
 static void give_up(struct world *w, const struct event *e)
 {
-    struct operator* o = w->operator;
+    struct operator *o = w->operator;
 
     if (o->ticket != NULL && o->number == e->a) {
         finish(w, ticket_give_up(o->ticket));
@@ -185,7 +184,7 @@ static void choose(struct world *w, struct member_change *c)
 
 static void act(struct world *w, const struct event *e)
 {
-    struct operator* o = w->operator;
+    struct operator *o = w->operator;
     unsigned timeout_ms = (unsigned)random_between(&w->random, 100, 3000);
     struct node *n;
     enum ticket_result result;

@@ -16,9 +16,7 @@
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define OF_COMMAND(name, member, kind, required)                                                   \
-    {                                                                                              \
-        name, FIELD_##kind, offsetof(struct command, member), required                             \
-    }
+    {name, FIELD_##kind, offsetof(struct command, member), required}
 
 /* Only a few requests with large bodies are served at a time. BODY_MAX keeps a request that waits
  * for a hung provider from being one of them. */

@@ -194,7 +194,7 @@ static int look(struct ctl *ctl, struct replacement *r)
     old = ctl_view_member(&v, r->old);
     new = ctl_view_member(&v, r->new);
     address = json_string_value(json_object_get(new, "address"));
-    r->takes_address = new == NULL &&strcmp(ctl_text(old, "address"), r->address) == 0;
+    r->takes_address = new == NULL && strcmp(ctl_text(old, "address"), r->address) == 0;
     r->has_old = old != NULL;
     r->has_new = new != NULL;
     r->raised = ctl_text_is(new, "role", "voter") || ctl_text_is(old, "role", "standby");

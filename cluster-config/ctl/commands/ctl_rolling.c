@@ -233,7 +233,7 @@ static bool fill(const char *template, const struct restart *r, char out[static 
             snprintf(piece, sizeof piece, "%s", r->address);
             template += 9;
         } else {
-            template ++;
+            template++;
         }
         if (len + strlen(piece) >= COMMAND_MAX) {
             return false;

@@ -29,8 +29,7 @@ enum {
     SEARCHED_MAX = 10000,   /* records after a settle */
 };
 
-struct export
-{
+struct export {
     struct state *state;
     struct slice player;
     struct merge_position at;

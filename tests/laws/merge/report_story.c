@@ -3,10 +3,10 @@
 #include "statemachine/state/state_dialect.h"
 #include "tests/laws/merge/split.h"
 
-#define PAY(sender, type)      "do " sender " " type " player=ann currency=@ gateway=till id=x amount="
-#define OFFICE(amount)         PAY("office", "deposit") #amount
-#define TILL(amount)           PAY("till", "deposit") #amount
-#define STAFF(amount)          "key 1 platform clerk", PAY("clerk", "deposit") #amount " key=1 staff=yes"
+#define PAY(sender, type) "do " sender " " type " player=ann currency=@ gateway=till id=x amount="
+#define OFFICE(amount)    PAY("office", "deposit") #amount
+#define TILL(amount)      PAY("till", "deposit") #amount
+#define STAFF(amount)     "key 1 platform clerk", PAY("clerk", "deposit") #amount " key=1 staff=yes"
 #define REFUND(sender, amount) PAY(sender, "refund") #amount " original=e"
 #define DISPUTE(of)                                                                                \
     "do office chargeback player=ann currency=@ gateway=till id=c amount=3 original=" of
@@ -16,12 +16,12 @@
 #define CORRECT             "do office correction id=twice player=ann currency=@ amount=-7 reason=x"
 #define SHARE               "policy gateway till shared_ids yes"
 #define RECEIVE             "payment till received x @ 7"
-#define TAKE_BACK(sender)   "do " sender " refund player=ann currency=@ gateway=till id=t original=x"
-#define REFUNDED(amount)    "payment till refunded u of x @ " #amount
-#define CAPTURE_FAILED      "payment till refunded f of x @ 7 capped capture_failed"
-#define RECEIVE_FOR_ANN     "payment till received x @ 7 player ann"
-#define DISPUTED            "payment till disputed c of x @ 3"
-#define ASSIGN              "payment till staff_assign x player ann key k"
+#define TAKE_BACK(sender) "do " sender " refund player=ann currency=@ gateway=till id=t original=x"
+#define REFUNDED(amount)  "payment till refunded u of x @ " #amount
+#define CAPTURE_FAILED    "payment till refunded f of x @ 7 capped capture_failed"
+#define RECEIVE_FOR_ANN   "payment till received x @ 7 player ann"
+#define DISPUTED          "payment till disputed c of x @ 3"
+#define ASSIGN            "payment till staff_assign x player ann key k"
 
 enum { LINES = 6, DECISIONS_MAX = 2 };
 enum {

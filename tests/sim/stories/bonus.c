@@ -245,7 +245,7 @@ static enum verdict decide(struct turn *t, unsigned number)
 {
     enum command_type type = t->command->type;
     struct message m = {type, type == COMMAND_BONUS_GRANT || type == COMMAND_FREE_ROUNDS ? BONUS
-                              : type == COMMAND_DEPOSIT                                  ? DEPOSIT
+                              : type == COMMAND_DEPOSIT ? DEPOSIT
                                                         : messages[number].slot};
     struct slot *slots = t->story->slots;
     enum verdict verdict = VERDICT_APPLIED;

@@ -361,8 +361,8 @@ static void expect(const char *action, const char *shards, const char *hosts, co
 #define HOME(views) "'home':{'cluster_id':'c','secret':'s','authority':true,'views':[" views "]}"
 #define LEADER                                                                                     \
     "{'state':'leader','node':1,'feature_level':99,'members':[{'id':1,'address':'h:7001'}]}"
-#define NODE           "'cluster_id':'c','secret':'s','box':'b','node_id':1,'data':true,'active':true"
-#define HOST(facts)    "{'name':'h','shard':'home','site':'b','facts':{" facts "}}"
+#define NODE        "'cluster_id':'c','secret':'s','box':'b','node_id':1,'data':true,'active':true"
+#define HOST(facts) "{'name':'h','shard':'home','site':'b','facts':{" facts "}}"
 #define EU(name, site) ",{'name':'" name "','shard':'eu','site':'" site "','facts':{'data':false}}"
 #define ARCHIVER(archives, facts)                                                                  \
     ",{'name':'x','archives':" archives ",'facts':{'archiver':{'configured':true," facts "}}}"

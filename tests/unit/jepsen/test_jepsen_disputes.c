@@ -221,9 +221,7 @@ static struct rig *run_steps(struct rig *g, const struct step *steps)
 }
 
 #define STEP(kind, name, other, ...)                                                               \
-    {                                                                                              \
-        .type = COMMAND_##kind, .id = (name), .refers_to = (other), .change = __VA_ARGS__          \
-    }
+    {.type = COMMAND_##kind, .id = (name), .refers_to = (other), .change = __VA_ARGS__}
 #define RUN(...)   run_steps(*state, (const struct step[]){__VA_ARGS__, {0}})
 #define BET        STEP(BET, "b", "", -7000)
 #define WIN        STEP(WIN, "w", "b", 500)
@@ -327,12 +325,9 @@ static void catches_held_money_shown_as_available(void **state)
               ANOMALY_WRONG_ANSWER, 1, "10.00 as available");
 }
 
-#define EVENT(kind, name, other, ...)                                                              \
-    {                                                                                              \
-        COMMAND_##kind, name, other, __VA_ARGS__, .dialect = true                                  \
-    }
-#define PAYMENT        EVENT(DEPOSIT, "pi", "", 500)
-#define REJECTED(code) .unrecorded = true, .fails = true, .response = ":error " #code
+#define EVENT(kind, name, other, ...) {COMMAND_##kind, name, other, __VA_ARGS__, .dialect = true}
+#define PAYMENT                       EVENT(DEPOSIT, "pi", "", 500)
+#define REJECTED(code)                .unrecorded = true, .fails = true, .response = ":error " #code
 
 static void accepts_events_in_any_order(void **state)
 {

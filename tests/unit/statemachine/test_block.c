@@ -148,10 +148,7 @@ static void a_stored_block_keeps_its_meaning(void **state)
 
 static void a_malformed_block_is_refused(void **state)
 {
-#define BYTES(text)                                                                                \
-    {                                                                                              \
-        text, sizeof(text) - 1                                                                     \
-    }
+#define BYTES(text) {text, sizeof(text) - 1}
     static const struct slice malformed[] = {
         BYTES("\x02\x01\x00k"),                 /* no end */
         BYTES("\x1f\x01\x00k\xc0"),             /* a literal beyond the block */

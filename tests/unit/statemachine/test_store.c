@@ -155,7 +155,7 @@ static void test_full(void **state)
     struct world *w = *state;
     size_t n = 20000, i;
     struct store_write *writes = calloc(n, sizeof *writes);
-    char(*keys)[9] = calloc(n, sizeof *keys);
+    char (*keys)[9] = calloc(n, sizeof *keys);
     char big[1000];
     struct slice value;
 

@@ -12,8 +12,8 @@
 const char *const restriction_names[RESTRICTIONS] = {"frozen", "withdrawals_locked", "closed"};
 
 const struct import_form restriction_form = {
-    .names =
-        {"player|player_id|user_id", [IMPORT_SEGMENT] = "segment", [IMPORT_TYPE] = "restriction"},
+    .names = {"player|player_id|user_id", [IMPORT_SEGMENT] = "segment",
+              [IMPORT_TYPE] = "restriction"},
     .unread_advice = "FIELD is player, restriction or segment. Every row counts as in force. If a "
                      "column says that a restriction is over, leave out such rows before you "
                      "ignore it",

@@ -47,11 +47,11 @@ static const char *pending_words(struct slice header)
 }
 
 const struct import_form transaction_form = {
-    .names = {"player|player_id|user_id", "currency|currency_code",
-              "amount", [IMPORT_UNTIL] = "at|created_at|booked_at|timestamp",
-              [IMPORT_UNIT] = "unit", [IMPORT_TYPE] = "type|transaction_type", "id|transaction_id",
-              "provider", "gateway", "bet|bet_id", "original|original_id", "reference|ref_id",
-              "round|round_id", "game|game_id", "kind", "spins"},
+    .names = {"player|player_id|user_id", "currency|currency_code", "amount",
+              [IMPORT_UNTIL] = "at|created_at|booked_at|timestamp", [IMPORT_UNIT] = "unit",
+              [IMPORT_TYPE] = "type|transaction_type", "id|transaction_id", "provider", "gateway",
+              "bet|bet_id", "original|original_id", "reference|ref_id", "round|round_id",
+              "game|game_id", "kind", "spins"},
     /* If a bet's `payout` of 25 were dropped, the provider's retry of that win would pay 25 again.
      * If its `status` of `rejected` were dropped, a rollback would return a stake that was never
      * taken. */
