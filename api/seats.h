@@ -19,7 +19,6 @@
 #ifndef FLORIN_SEATS_H
 #define FLORIN_SEATS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "api/metrics/metrics.h"

@@ -4,7 +4,6 @@
 #ifndef FLORIN_FSM_H
 #define FLORIN_FSM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/bytes.h"

@@ -3,7 +3,6 @@
 #ifndef FLORIN_STATUS_H
 #define FLORIN_STATUS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "consensus/member.h"

@@ -13,7 +13,6 @@
 #define FLORIN_SUBMIT_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "consensus/status.h"

@@ -5,7 +5,6 @@
 #ifndef FLORIN_TRANSPORT_H
 #define FLORIN_TRANSPORT_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/bytes.h"

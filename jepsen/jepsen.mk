@@ -16,11 +16,9 @@ $(NAMES): jepsen/names/names.c
 $(POWER) $(NAMES): | $(BUILD)/.checked
 	$(link_preloaded)
 
-$(BUILD)/jepsen/html/report_assets.o: jepsen/html/report.css jepsen/html/report.js
-
 # Fault injection on real nodes, as root: NEMESIS=kill,partition WORKLOAD=bank TIME=seconds NODES=5
 # CLIENTS= RATE=steps a second SEED=. The report is jepsen/report/index.html.
-jepsen: ## inject faults into real nodes and check linearizability (as root): NODES= SHARDS= TIME= SEED=
+jepsen: has-node ## inject faults into real nodes and check linearizability (as root): NODES= SHARDS= TIME= SEED=
 	@cluster-config/tools/deps.sh run jepsen
 	@$(MAKE) --no-print-directory -j$(JOBS) $(BINARIES) $(JEPSEN) $(POWER) $(NAMES) $(CHECKER)
 	@BUILD=$(BUILD) TIME=$(or $(TIME),600) jepsen/run.sh

@@ -9,7 +9,7 @@
 
 long syscall(long number, ...)
 {
-    static _Thread_local long (*next)(long, ...);
+    static thread_local long (*next)(long, ...);
     long a[6];
     va_list list;
 

@@ -8,7 +8,7 @@
 
 enum { AT_ONCE = 4 };
 
-_Static_assert(PASSWORD_TEXT_MAX == crypto_pwhash_STRBYTES, "room for a hash");
+static_assert(PASSWORD_TEXT_MAX == crypto_pwhash_STRBYTES, "room for a hash");
 
 /* Nobody's: of the same cost as those that passwords_hash makes, with a salt and a result that came
  * from a random generator. */

@@ -3,9 +3,9 @@
 #include <assert.h>
 #include <sodium.h>
 
-_Static_assert(BOX_KEY_BYTES == crypto_secretbox_KEYBYTES, "the sealing key");
-_Static_assert(BOX_OVERHEAD == crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES, "sealed");
-_Static_assert(SIGNATURE_BYTES == crypto_auth_hmacsha256_BYTES, "the signature");
+static_assert(BOX_KEY_BYTES == crypto_secretbox_KEYBYTES, "the sealing key");
+static_assert(BOX_OVERHEAD == crypto_secretbox_NONCEBYTES + crypto_secretbox_MACBYTES, "sealed");
+static_assert(SIGNATURE_BYTES == crypto_auth_hmacsha256_BYTES, "the signature");
 
 static void add(crypto_auth_hmacsha256_state *state, const char *text)
 {

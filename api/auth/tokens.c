@@ -10,7 +10,7 @@ enum {
         sodium_base64_ENCODED_LEN(TOKEN_RANDOM_BYTES, sodium_base64_VARIANT_URLSAFE_NO_PADDING) - 1
 };
 
-_Static_assert(TOKEN_PREFIX_LEN + TOKEN_LEN < 48, "a token fits its text");
+static_assert(TOKEN_PREFIX_LEN + TOKEN_LEN < 48, "a token fits its text");
 
 void token_make(struct token *t, unsigned shard)
 {

@@ -10,6 +10,7 @@
  * first counts. */
 #include "api/backend/conversion.h"
 
+#include <stdckdint.h>
 #include <sys/param.h>
 
 typedef unsigned __int128 wide_bits;
@@ -111,7 +112,7 @@ static bool multiply(wide_bits value, struct ratio ratio, wide_bits *result)
 {
     wide_bits remainder = 0;
 
-    if (!__builtin_mul_overflow(value, ratio.times, result)) {
+    if (!ckd_mul(result, value, ratio.times)) {
         *result /= ratio.over;
         return *result <= 4 * FINE_MAX;
     }
@@ -144,8 +145,7 @@ wide_sum conversion_apply(struct conversion *c, struct currency_amount amount, i
     }
     bool found = find_ratio(c, amount.currency, day, &ratio);
 
-    if (found && !__builtin_mul_overflow(value, factor, &value) &&
-        multiply(value, ratio, &doubled)) {
+    if (found && !ckd_mul(&value, value, factor) && multiply(value, ratio, &doubled)) {
         return (amount.minor < 0 ? -1 : 1) * (wide_sum)((doubled + 1) / 2);
     }
     c->failed = true;

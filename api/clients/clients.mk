@@ -8,8 +8,7 @@ CLIENT     := $(CLIENT_DIR)/dist/index.js
 CLIENT_SOURCES := api/openapi.yaml $(filter-out %/schema.ts,$(wildcard $(CLIENT_DIR)/src/*.ts)) \
     $(addprefix $(CLIENT_DIR)/,.npmrc README.md generate.js package.json package-lock.json tsconfig.json example/sportsbook.js)
 
-$(CLIENT_DIR)/node_modules/.package-lock.json: $(CLIENT_DIR)/package-lock.json
-	@command -v npm >/dev/null || cluster-config/tools/deps.sh npm
+$(CLIENT_DIR)/node_modules/.package-lock.json: $(CLIENT_DIR)/package-lock.json | has-node
 	@cd $(CLIENT_DIR) && npm ci --silent --ignore-scripts --no-audit --no-fund
 
 $(CLIENT): $(CLIENT_DIR)/node_modules/.package-lock.json $(CLIENT_DIR)/package.json api/openapi.yaml \

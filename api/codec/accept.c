@@ -1,6 +1,5 @@
 #include "api/codec/accept.h"
 
-#include <stdbool.h>
 #include <string.h>
 #include <strings.h>
 

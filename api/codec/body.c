@@ -8,6 +8,7 @@
 #include "api/codec/body.h"
 
 #include <sodium.h>
+#include <stdckdint.h>
 #include <strings.h>
 #include <yajl/yajl_parse.h>
 
@@ -90,8 +91,7 @@ static int on_number(void *context, const char *text, size_t len)
         return builder_real(&r->builder, (struct slice){text, len}) == 0;
     }
     for (i = sign < 0 ? 1 : 0; i < len; i++) {
-        if (__builtin_mul_overflow(v, 10, &v) ||
-            __builtin_add_overflow(v, sign * (text[i] - '0'), &v)) {
+        if (ckd_mul(&v, v, 10) || ckd_add(&v, v, sign * (text[i] - '0'))) {
             return (r->foreign ? builder_real(&r->builder, (struct slice){text, len})
                                : builder_fail(&r->builder, "a number is too large")) == 0;
         }

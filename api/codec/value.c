@@ -53,7 +53,7 @@ static void *take(struct tree *t, size_t size)
 {
     void *at;
 
-    size = (size + _Alignof(struct value) - 1) / _Alignof(struct value) * _Alignof(struct value);
+    size = (size + alignof(struct value) - 1) / alignof(struct value) * alignof(struct value);
     if (t->left < size) {
         add_block(t, size);
     }

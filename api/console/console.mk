@@ -11,4 +11,6 @@ $(BUILD)/api/console/console_files.bin: $(CONSOLE_FILES) $(sort $(dir $(CONSOLE_
 	  pack vendor/chart.js $(CHART_JS); printf '\0'; } >$@.new; mv $@.new $@
 
 $(BUILD)/api/console/serve.o: $(BUILD)/api/console/console_files.bin
-$(BUILD)/api/console/serve.o: CFLAGS += -I$(BUILD)/api/console
+$(BUILD)/api/console/serve.o: CFLAGS += --embed-dir=$(BUILD)/api/console
+
+lint: $(BUILD)/api/console/console_files.bin

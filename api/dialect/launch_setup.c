@@ -137,7 +137,7 @@ static int read_secret(struct launch_setup *s, unsigned setting, struct slice se
     const struct keyring *keyring = s->x->api->keyring;
     uint8_t *encrypted = s->storage.secrets[setting - LAUNCH_SECRET];
 
-    _Static_assert(PRIVATE_KEY_MAX + BOX_OVERHEAD <= DIALECT_KEY_MAX, "its ciphertext fits");
+    static_assert(PRIVATE_KEY_MAX + BOX_OVERHEAD <= DIALECT_KEY_MAX, "its ciphertext fits");
     if (setting == LAUNCH_SECRET && s->launcher->secret_is_rsa_key) {
         secret = pem_without_bom(secret);
         if (secret.len > PRIVATE_KEY_MAX || !rsa_private_key_valid(secret)) {

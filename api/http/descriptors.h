@@ -5,7 +5,6 @@
 #define FLORIN_API_DESCRIPTORS_H
 
 #include <netdb.h>
-#include <stdbool.h>
 
 struct socket_end {
     char address[NI_MAXHOST]; /* numeric, without brackets */

@@ -7,7 +7,6 @@
 #ifndef FLORIN_HEAD_H
 #define FLORIN_HEAD_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "api/codec/problem.h"

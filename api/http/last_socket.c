@@ -15,7 +15,7 @@
 
 static int exchange(int fd)
 {
-    static _Thread_local int last = -1;
+    static thread_local int last = -1;
     int previous = last;
 
     last = fd;

@@ -123,7 +123,7 @@ void self_report_urls(const struct self_report *self, const char *peer_address,
 /* A full roster forgets its oldest former member. */
 static struct roster_node *add_entry(struct roster *roster, const struct cluster_status *status)
 {
-    _Static_assert((int)ROSTER_MAX > (int)STATUS_MEMBERS_MAX, "a full roster has a former member");
+    static_assert((int)ROSTER_MAX > (int)STATUS_MEMBERS_MAX, "a full roster has a former member");
     for (unsigned i = 0; i < roster->count && roster->count == ROSTER_MAX; i++) {
         if (member_address(status, roster->nodes[i].id) == NULL) {
             roster->count--;

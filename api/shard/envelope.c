@@ -16,7 +16,7 @@ enum { OVERHEAD = ENVELOPE_NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYT
 
 void envelope_derive_keys(const struct keyring *box, struct keyring *keys)
 {
-    _Static_assert(sizeof keys->keys[0] == ENVELOPE_KEY_BYTES, "a ring holds envelope keys");
+    static_assert(sizeof keys->keys[0] == ENVELOPE_KEY_BYTES, "a ring holds envelope keys");
     keys->count = box->count;
     for (unsigned i = 0; i < box->count; i++) {
         crypto_kdf_derive_from_key(keys->keys[i], ENVELOPE_KEY_BYTES, 1, "shardrpc", box->keys[i]);

@@ -7,7 +7,6 @@
 #ifndef FLORIN_DELAYS_H
 #define FLORIN_DELAYS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/bytes.h"

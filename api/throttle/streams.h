@@ -5,8 +5,6 @@
 #ifndef FLORIN_STREAMS_H
 #define FLORIN_STREAMS_H
 
-#include <stdbool.h>
-
 struct streams;
 
 struct streams *streams_new(unsigned most);

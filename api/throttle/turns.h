@@ -3,7 +3,6 @@
 #define FLORIN_TURNS_H
 
 #include <pthread.h>
-#include <stdbool.h>
 
 struct turns {
     pthread_mutex_t lock; /* guards what follows */

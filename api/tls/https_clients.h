@@ -14,8 +14,6 @@
 #ifndef FLORIN_HTTPS_CLIENTS_H
 #define FLORIN_HTTPS_CLIENTS_H
 
-#include <stdbool.h>
-
 #include "api/http/network.h"
 
 /* The address at which the web server listens for the relay, and from which the relay connects. */

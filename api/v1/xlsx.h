@@ -7,7 +7,6 @@
 #ifndef FLORIN_V1_XLSX_H
 #define FLORIN_V1_XLSX_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

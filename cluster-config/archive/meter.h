@@ -8,7 +8,6 @@
 #ifndef FLORIN_ARCHIVE_METER_H
 #define FLORIN_ARCHIVE_METER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct stage_meter {

@@ -19,8 +19,6 @@
 #ifndef FLORIN_ARCHIVE_REMOTE_H
 #define FLORIN_ARCHIVE_REMOTE_H
 
-#include <stdbool.h>
-
 #include "statemachine/base/report.h"
 
 #define ARCHIVE_DOWNLOAD_NOTE "downloaded-on-demand.txt"

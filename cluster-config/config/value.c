@@ -4,6 +4,7 @@
 #include <arpa/inet.h>
 #include <ctype.h>
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -32,7 +33,7 @@ static int value_with_unit(struct slice text, const struct unit *units, uint64_t
     struct slice word = {text.base + digits, text.len - digits};
     for (const struct unit *u = units; u->name != NULL; u++) {
         if (slice_is(word, u->name)) {
-            return __builtin_mul_overflow(n, u->factor, out) ? -1 : 0;
+            return ckd_mul(out, n, u->factor) ? -1 : 0;
         }
     }
     return -1;

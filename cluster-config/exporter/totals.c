@@ -17,14 +17,9 @@ enum {
     FIGURES_PAGE = 500, /* of GET /v1/ledger/figures */
 };
 
-__asm__(".pushsection .rodata\n"
-        ".global florin_totals_sql\n"
-        "florin_totals_sql:\n"
-        ".incbin \"cluster-config/exporter/totals.sql\"\n"
-        ".byte 0\n"
-        ".popsection\n");
-
-extern const char florin_totals_sql[];
+static const unsigned char totals_sql[] = {
+#embed "totals.sql" suffix(, 0)
+};
 
 /* What one turn has found of the current shard. */
 struct turn {
@@ -45,7 +40,7 @@ static int install(struct sink *s)
 
     snprintf(sql, sizeof sql, "DELETE FROM totals_version; INSERT INTO totals_version VALUES (%d)",
              SQL_VERSION);
-    const int rc = sink_execute(s, florin_totals_sql);
+    const int rc = sink_execute(s, (const char *)totals_sql);
 
     return rc == CTL_OK ? sink_execute(s, sql) : rc;
 }

@@ -3,7 +3,6 @@
 #define FLORIN_CLUSTER_CONFIG_HTTP_H
 
 #include <curl/curl.h>
-#include <stdbool.h>
 
 /* Prepares a request to `url` over HTTP or HTTPS, without a proxy. `ca` is the only file of trusted
  * certificate authorities, or NULL for the system's. Returns false on failure. */

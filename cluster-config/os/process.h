@@ -4,7 +4,6 @@
 #ifndef FLORIN_CLUSTER_CONFIG_PROCESS_H
 #define FLORIN_CLUSTER_CONFIG_PROCESS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 

@@ -16,7 +16,6 @@
 #ifndef FLORIN_PKI_H
 #define FLORIN_PKI_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/report.h"

@@ -33,7 +33,6 @@
 #ifndef FLORIN_SITE_DECIDE_H
 #define FLORIN_SITE_DECIDE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { SITE_SHARDS_MAX = 32, SITE_NODES_MAX = 32 };

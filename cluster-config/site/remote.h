@@ -11,7 +11,6 @@
 #define FLORIN_SITE_REMOTE_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "cluster-config/site/words.h"

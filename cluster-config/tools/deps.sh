@@ -35,7 +35,7 @@ wanted=()
 want_group() {
     case $1 in
     run)
-        wanted+=(gcc libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
+        wanted+=("$("$(dirname "$0")/compiler.sh")" libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
             libssl-dev libsodium-dev libisal-dev libcurl4-openssl-dev libsystemd-dev curl
             libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata python3-openpyxl
             libglib2.0-dev pkgconf libzstd-dev age libjose-dev librabbitmq-dev)
@@ -46,34 +46,25 @@ want_group() {
     test)
         want_group check
         # systemd for systemd-analyze; ccache shortens rebuilds.
-        wanted+=(valgrind clang clang-format-22 clang-tidy shellcheck systemd git jq
+        wanted+=(valgrind clang-22 clang-format-22 clang-tidy-22 libclang-rt-22-dev shellcheck systemd git jq
             ccache postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
             pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site
         want_group monitoring
         want_group aged # make lint reads its sources
-        command -v npm >/dev/null || wanted+=(nodejs npm)
         ;;
     site) wanted+=(mkdocs python3-pymdownx) ;;
-    npm) wanted+=(nodejs npm) ;; # for make client and make play
-    node) wanted+=(nodejs) ;;    # for make demo
-    deb) wanted+=(build-essential dpkg-dev debhelper fakeroot lintian) ;;
+    deb) wanted+=(build-essential clang-22 dpkg-dev debhelper fakeroot lintian) ;;
     monitoring) wanted+=(prometheus) ;; # for its promtool
-    haproxy) # for make haproxy-test and docs-test
-        wanted+=(haproxy)
-        command -v node >/dev/null || wanted+=(nodejs)
-        ;;
+    haproxy) wanted+=(haproxy) ;;       # for make haproxy-test and docs-test
     broker) wanted+=(rabbitmq-server) ;; # for make publish-test and bench-publish
-    peers) wanted+=(postgresql etcd-server nodejs) ;; # what make bench-peers compares with
+    peers) wanted+=(postgresql etcd-server) ;; # what make bench-peers compares with
     aged) wanted+=(libfuse3-dev) ;; # the slow disk of make bench-aged
     profile) wanted+=(linux-perf procps) ;;
-    fuzz) wanted+=(clang libclang-rt-dev) ;;
+    fuzz) wanted+=(clang-22 libclang-rt-22-dev) ;;
     coverage) wanted+=(gcovr) ;;
-    jepsen)
-        wanted+=(iproute2 nftables libfaketime e2fsprogs mount util-linux)
-        command -v node >/dev/null || wanted+=(nodejs)
-        ;;
-    cross) wanted+=(gcc-aarch64-linux-gnu qemu-user openssl) ;;
+    jepsen) wanted+=(iproute2 nftables libfaketime e2fsprogs mount util-linux) ;;
+    cross) wanted+=(clang-22 binutils-aarch64-linux-gnu qemu-user openssl) ;;
     chroot) wanted+=(debootstrap) ;;
     deployment) wanted+=(debootstrap apt-utils systemd-container iproute2 openssh-client ansible-core) ;;
     container) wanted+=(buildah docker-compose iproute2 jq python3-yaml) ;;

@@ -41,7 +41,7 @@ files=$(matching '\.([ch]|sh|bash|m?[jt]s|py)$|^cluster-config/deploy/ansible/.*
 [ "${1:-}" != --list ] || exec echo "$files"
 
 lone_headers() { # those that no checked source includes, even through another header
-    matching '\.h$' | grep -vxFf <(matching '\.c$' | xargs -r gcc -MM -MG -I. | tr ' ' '\n') || true
+    matching '\.h$' | grep -vxFf <(matching '\.c$' | xargs -r clang-22 -std=gnu23 -MM -MG -I. --embed-dir="${BUILD:-build}/api/console" | tr ' ' '\n') || true
 }
 
 # Other headers are checked through the files that include them. max-nodes bounds the analyzer's
@@ -50,10 +50,10 @@ lint_c() {
     local headers glib
     read -ra glib < <(pkg-config --cflags glib-2.0)
     headers=$(matching '\.h$' | paste -sd'|')
-    { matching '\.c$' && lone_headers; } | xargs -r -P "${JOBS:-$(nproc)}" -I{} clang-tidy --quiet \
+    { matching '\.c$' && lone_headers; } | xargs -r -P "${JOBS:-$(nproc)}" -I{} clang-tidy-22 --quiet \
         --config-file=cluster-config/tools/clang-tidy.yaml --header-filter="(${headers:-^})\$" {} \
-        -- -xc -std=gnu11 -I. "${glib[@]/#-I/-isystem}" -DFLORIN_VERSION='"lint"' -fno-caret-diagnostics \
-        -Xclang -analyzer-config -Xclang max-nodes=15000
+        -- -xc -std=gnu23 -I. --embed-dir="${BUILD:-build}/api/console" "${glib[@]/#-I/-isystem}" \
+        -DFLORIN_VERSION='"lint"' -fno-caret-diagnostics -Xclang -analyzer-config -Xclang max-nodes=15000
 }
 
 check_types() {

@@ -139,7 +139,7 @@ done < <(without_comments $product | grep -E '\<pthread_cond_timedwait\>')
 while IFS= read -r line; do
     found "$line: mutable state at file level"
 done < <(without_comments $(below '*.c' $rooms) | grep -E '^[^:]*:[0-9]*:static[^(]*(=|;)' |
-    grep -vE '\<const\>|_Static_assert|static inline')
+    grep -vE '\<const\>|static_assert|static inline')
 
 # --- lengths: files are split by meaning long before this, functions fit a screen.
 while read -r lines f; do

@@ -22,7 +22,6 @@
 #define FLORIN_ADMISSION_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

@@ -11,7 +11,6 @@
 #define FLORIN_SHARES_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

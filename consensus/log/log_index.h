@@ -7,7 +7,6 @@
 #ifndef FLORIN_LOG_INDEX_H
 #define FLORIN_LOG_INDEX_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 #define FLORIN_LOG_PRIVATE_H
 
 #include <pthread.h>
-#include <stdbool.h>
 
 #include "consensus/log/log.h"
 #include "consensus/log/log_index.h"

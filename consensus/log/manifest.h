@@ -6,8 +6,6 @@
 #ifndef FLORIN_MANIFEST_H
 #define FLORIN_MANIFEST_H
 
-#include <stdbool.h>
-
 #include "consensus/log/log.h"
 
 enum {

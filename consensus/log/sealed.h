@@ -6,8 +6,6 @@
 #ifndef FLORIN_SEALED_H
 #define FLORIN_SEALED_H
 
-#include <stdbool.h>
-
 #include "consensus/os/disk.h"
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"

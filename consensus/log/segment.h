@@ -13,8 +13,6 @@
 #ifndef FLORIN_SEGMENT_H
 #define FLORIN_SEGMENT_H
 
-#include <stdbool.h>
-
 #include "consensus/log/log.h"
 
 enum {

@@ -13,8 +13,6 @@
 #ifndef FLORIN_VOTE_H
 #define FLORIN_VOTE_H
 
-#include <stdbool.h>
-
 #include "consensus/os/disk.h"
 #include "statemachine/base/report.h"
 

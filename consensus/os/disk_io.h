@@ -3,8 +3,6 @@
 #ifndef FLORIN_DISK_IO_H
 #define FLORIN_DISK_IO_H
 
-#include <stdbool.h>
-
 #include "consensus/os/disk.h"
 #include "statemachine/base/report.h"
 

@@ -4,7 +4,6 @@
 #define FLORIN_MONOTONIC_H
 
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <time.h>
 

@@ -19,7 +19,6 @@
 #define FLORIN_WORK_PACE_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

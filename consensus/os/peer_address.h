@@ -5,7 +5,6 @@
 #define FLORIN_PEER_ADDRESS_H
 
 #include <netdb.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/socket.h>
 

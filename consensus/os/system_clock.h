@@ -2,7 +2,6 @@
 #ifndef FLORIN_SYSTEM_CLOCK_H
 #define FLORIN_SYSTEM_CLOCK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* This machine's clock in Unix ms: for what is this node's own, never for the ledger. */

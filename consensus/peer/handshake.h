@@ -27,7 +27,6 @@
 #ifndef FLORIN_HANDSHAKE_H
 #define FLORIN_HANDSHAKE_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -10,7 +10,6 @@
 #ifndef FLORIN_COPY_FILE_H
 #define FLORIN_COPY_FILE_H
 
-#include <stdbool.h>
 #include <uv.h>
 
 #include "statemachine/base/bytes.h"

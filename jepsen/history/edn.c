@@ -1,5 +1,7 @@
 #include "jepsen/history/edn.h"
 
+#include <stdckdint.h>
+
 struct reading {
     const char *at, *end;
     struct edn *e;
@@ -70,13 +72,13 @@ static int read_integer(struct reading *in, struct edn_node *n)
     for (; i < word.len; i++) {
         int digit = word.base[i] - '0';
 
-        if (digit < 0 || digit > 9 || __builtin_mul_overflow(n->integer, 10, &n->integer) ||
-            __builtin_sub_overflow(n->integer, digit, &n->integer)) {
+        if (digit < 0 || digit > 9 || ckd_mul(&n->integer, n->integer, 10) ||
+            ckd_sub(&n->integer, n->integer, digit)) {
             return wrong(in, "a number that is no 64-bit integer");
         }
     }
     /* Gathered below zero, where one more fits. */
-    if (!negative && __builtin_sub_overflow(0, n->integer, &n->integer)) {
+    if (!negative && ckd_sub(&n->integer, 0, n->integer)) {
         return wrong(in, "a number that is no 64-bit integer");
     }
     return 0;

@@ -3,7 +3,6 @@
 #define FLORIN_OP_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "jepsen/history/history.h"

@@ -5,7 +5,6 @@
 #include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <sys/stat.h>
 #include <sys/types.h>
 #include <sys/uio.h>
@@ -62,7 +61,7 @@ extern struct power power;
 
 /* Says what, and ends the process: the library is of no use when it can't do its work, and neither
  * is the run. */
-void power_broken(const char *what);
+[[noreturn]] void power_broken(const char *what);
 
 /* Finds the functions that stand behind ours, once. */
 void power_ready(void);
@@ -77,6 +76,6 @@ void change_note(struct change *c);
 void change_forget(struct change *c);
 
 /* Never returns. Any thread. */
-void power_cut(uint32_t seed) __attribute__((noreturn));
+[[noreturn]] void power_cut(uint32_t seed);
 
 #endif

@@ -61,7 +61,7 @@ struct run {
 int run_do(struct run *run);
 
 /* Ends the process with exit code 2. */
-void run_die(const char *format, ...) __attribute__((format(printf, 1, 2), noreturn));
+[[noreturn]] void run_die(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
 /* A POST to the first node that must succeed. */
 void run_create(struct run *run, const char *key, const char *path, const char *body);

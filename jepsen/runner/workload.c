@@ -5,10 +5,10 @@
 
 #include "jepsen/runner/run.h"
 
-_Static_assert(FIRST_BONUS + BONUS_PLAYERS + SETTLEMENT_PLAYERS + CHARGEBACK_PLAYERS +
-                       DIALECT_PLAYERS ==
-                   PLAYERS,
-               "each workload has players of its own");
+static_assert(FIRST_BONUS + BONUS_PLAYERS + SETTLEMENT_PLAYERS + CHARGEBACK_PLAYERS +
+                      DIALECT_PLAYERS ==
+                  PLAYERS,
+              "each workload has players of its own");
 
 enum {
     FIRST_REGISTER = BANK_PLAYERS,

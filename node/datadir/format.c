@@ -7,7 +7,7 @@
 #include "consensus/log/log.h"
 #include "node/os/folders.h"
 
-_Static_assert((int)CONFIG_MEMBERS_MAX == (int)STATUS_MEMBERS_MAX, "all of a config's members fit");
+static_assert((int)CONFIG_MEMBERS_MAX == (int)STATUS_MEMBERS_MAX, "all of a config's members fit");
 
 void node_folder(const struct florin_config *config, const char *name, char *path, size_t size)
 {

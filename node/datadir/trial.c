@@ -90,8 +90,8 @@ static bool needs_caches(const struct machine *m, struct log *log, uint64_t last
     return log_bytes > machine_copy_bytes(m) / STORE_BYTES_PER_LOG_BYTE;
 }
 
-static _Noreturn void run_child(const struct skips *skips, struct machine *m, struct log *log,
-                                uint64_t last_index, bool with_caches, struct trial *t)
+[[noreturn]] static void run_child(const struct skips *skips, struct machine *m, struct log *log,
+                                   uint64_t last_index, bool with_caches, struct trial *t)
 {
     struct log_entry entry;
     struct bytes data = {0};

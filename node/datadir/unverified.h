@@ -8,8 +8,6 @@
 #ifndef FLORIN_UNVERIFIED_H
 #define FLORIN_UNVERIFIED_H
 
-#include <stdbool.h>
-
 #include "statemachine/base/report.h"
 
 /* Both replace an earlier mark. The directory must exist. */

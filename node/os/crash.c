@@ -5,7 +5,6 @@
 
 #include <fcntl.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <string.h>
 #include <sys/uio.h>
@@ -81,7 +80,7 @@ static bool read_line(int fd, char line[LINE_BYTES], size_t *len)
     return false;
 }
 
-static __attribute__((noreturn)) void blame(const char *path)
+[[noreturn]] static void blame(const char *path)
 {
     static const char before[] = "level=fatal room=node msg=\"the state file ";
     static const char after[] =

@@ -8,7 +8,6 @@
 #include <limits.h>
 #include <pthread.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 
 #include "statemachine/base/report.h"
 

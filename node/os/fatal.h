@@ -14,6 +14,6 @@ enum {
 };
 
 /* Logs the error and exits with EXIT_FATAL. Any thread; `node` is ignored. */
-void node_fatal(void *node, const struct fault *fault) __attribute__((noreturn));
+[[noreturn]] void node_fatal(void *node, const struct fault *fault);
 
 #endif

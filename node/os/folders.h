@@ -3,7 +3,6 @@
 #ifndef FLORIN_FOLDERS_H
 #define FLORIN_FOLDERS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/directory.h"

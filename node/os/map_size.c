@@ -10,7 +10,6 @@
  * from 1 TiB. */
 #include "node/os/map_size.h"
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <sys/mman.h>
 #include <sys/param.h>

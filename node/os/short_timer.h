@@ -4,7 +4,6 @@
 #ifndef FLORIN_SHORT_TIMER_H
 #define FLORIN_SHORT_TIMER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <uv.h>
 

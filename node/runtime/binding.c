@@ -4,7 +4,7 @@
 #include "node/tasks/query_slice.h"
 #include "statemachine/types/level.h"
 
-_Static_assert((int)FSM_CHECK_BYTES == (int)MACHINE_CHECK_BYTES, "the check travels whole");
+static_assert((int)FSM_CHECK_BYTES == (int)MACHINE_CHECK_BYTES, "the check travels whole");
 
 static struct machine *machine_of(void *impl)
 {

@@ -35,7 +35,7 @@ static int add_key(struct keyring *ring, const char *path, struct fault *fault)
 
 int node_read_keyring(const struct florin_config *c, struct keyring *ring, struct fault *fault)
 {
-    _Static_assert(1 + CONFIG_ACCEPT_FILES_MAX <= KEYRING_MAX, "room for every file");
+    static_assert(1 + CONFIG_ACCEPT_FILES_MAX <= KEYRING_MAX, "room for every file");
     *ring = (struct keyring){0};
     int rv = add_key(ring, c->secret_box_file, fault);
 

@@ -5,8 +5,6 @@
 #ifndef FLORIN_CHECK_H
 #define FLORIN_CHECK_H
 
-#include <stdbool.h>
-
 #include "api/backend/keyring.h"
 #include "cluster-config/config/config.h"
 

@@ -127,7 +127,7 @@ int node_checkpoint_now(struct node *n, struct fault *fault);
 
 /* node_shared.c: exits because the leader lacks committed entries. A reboot restarts the node,
  * which then knows only checkpointed entries to be committed, so a checkpoint comes first. */
-void node_stop_with_proof(struct node *n, const struct fault *proof) __attribute__((noreturn));
+[[noreturn]] void node_stop_with_proof(struct node *n, const struct fault *proof);
 
 void node_wake(void *node); /* node_shared.c: any thread */
 

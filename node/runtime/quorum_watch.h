@@ -7,7 +7,6 @@
 #ifndef FLORIN_QUORUM_WATCH_H
 #define FLORIN_QUORUM_WATCH_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct node;

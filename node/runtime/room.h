@@ -6,7 +6,6 @@
 #ifndef FLORIN_ROOM_H
 #define FLORIN_ROOM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/report.h"

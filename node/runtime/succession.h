@@ -14,7 +14,6 @@
 #ifndef FLORIN_SUCCESSION_H
 #define FLORIN_SUCCESSION_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 #include "statemachine/base/report.h"

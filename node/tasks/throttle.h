@@ -12,7 +12,6 @@
 #ifndef FLORIN_THROTTLE_H
 #define FLORIN_THROTTLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 enum { THROTTLE_REST_MAX_US = 1000000 };

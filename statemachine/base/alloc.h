@@ -10,7 +10,7 @@
 #include <stdlib.h>
 
 /* Writes `level=fatal msg="MESSAGE"` to standard error without allocating, and aborts. */
-_Noreturn void abort_with(const char *message) __attribute__((cold));
+[[noreturn]] void abort_with(const char *message) __attribute__((cold));
 
 /* Returns `memory`, the result of any allocator, such as a library's. Aborts if it is NULL. */
 static inline void *xcheck(void *memory)

@@ -1,5 +1,6 @@
 #include "statemachine/base/bytes.h"
 
+#include <stdckdint.h>
 #include <stdlib.h>
 
 #include "statemachine/base/alloc.h"
@@ -20,7 +21,7 @@ void bytes_reserve(struct bytes *b, size_t extra)
     size_t need;
     size_t cap = b->cap == 0 ? 256 : b->cap;
 
-    if (__builtin_add_overflow(b->len, extra, &need) || need > SIZE_MAX / 4) {
+    if (ckd_add(&need, b->len, extra) || need > SIZE_MAX / 4) {
         abort_with("out of memory: a buffer would exceed the address space");
     }
     if (need <= b->cap) {
@@ -42,8 +43,8 @@ int slice_number(struct slice text, uint64_t *out)
         return -1;
     }
     for (i = 0; i < text.len; i++) {
-        if (text.base[i] < '0' || text.base[i] > '9' || __builtin_mul_overflow(v, 10, &v) ||
-            __builtin_add_overflow(v, (uint64_t)(text.base[i] - '0'), &v)) {
+        if (text.base[i] < '0' || text.base[i] > '9' || ckd_mul(&v, v, 10) ||
+            ckd_add(&v, v, (uint64_t)(text.base[i] - '0'))) {
             return -1;
         }
     }

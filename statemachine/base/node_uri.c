@@ -1,5 +1,6 @@
 #include "statemachine/base/node_uri.h"
 
+#include <stdckdint.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -39,8 +40,7 @@ static bool parse_id(struct slice digits, uint64_t *id)
     }
     for (size_t i = 0; i < digits.len; i++) {
         unsigned digit = (unsigned)(digits.base[i] - '0');
-        if (digit > 9 || __builtin_mul_overflow(v, 10, &v) ||
-            __builtin_add_overflow(v, digit, &v)) {
+        if (digit > 9 || ckd_mul(&v, v, 10) || ckd_add(&v, v, digit)) {
             return false;
         }
     }

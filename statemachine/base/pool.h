@@ -9,8 +9,6 @@
 #ifndef FLORIN_POOL_H
 #define FLORIN_POOL_H
 
-#include <stdbool.h>
-
 struct pool;
 
 struct pool_job {

@@ -2,7 +2,6 @@
 #include "statemachine/base/private_file.h"
 
 #include <errno.h>
-#include <stdbool.h>
 #include <string.h>
 #include <unistd.h>
 

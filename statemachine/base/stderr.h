@@ -3,7 +3,6 @@
 #define FLORIN_STDERR_H
 
 #include <poll.h>
-#include <stdbool.h>
 #include <unistd.h>
 
 enum { STDERR_LAST_LINE_MS = 1000 };

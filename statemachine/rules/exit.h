@@ -33,7 +33,7 @@ int exit_catch(struct state *s, void (*work)(struct state *s, void *context), vo
                struct fault *fault);
 
 /* Leaves with the fault that is already set, or with this text. */
-_Noreturn void exit_leave(const struct state *s);
+[[noreturn]] void exit_leave(const struct state *s);
 #define EXIT_FAIL(s, ...) (fault_set((s)->exit->fault, __VA_ARGS__), exit_leave(s))
 
 /* Returns the result of a call that was given s->exit->fault, unless it is negative. */

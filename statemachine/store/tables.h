@@ -9,8 +9,6 @@
 #ifndef FLORIN_TABLES_H
 #define FLORIN_TABLES_H
 
-#include <stdbool.h>
-
 enum store_property {
     /* Layouts: exactly one per table. */
     STORE_TREE = 1 << 0,   /* one B+tree: few writes, or ascending keys */

@@ -22,7 +22,7 @@ enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
 enum { PENDING_REFUSED = HAS_UNHELD - 1 };
 /* Stands for ITEM_HELD with a `hold_cause`, which follows as a byte. */
 enum { HELD_WITH_CAUSE = HAS_UNHELD - 2 };
-_Static_assert((int)ITEM_STATES <= (int)PENDING_REFUSED, "a state shares its byte with these bits");
+static_assert((int)ITEM_STATES <= (int)PENDING_REFUSED, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)
 {

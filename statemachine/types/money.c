@@ -1,6 +1,7 @@
 #include "statemachine/types/money.h"
 
 #include <assert.h>
+#include <stdckdint.h>
 #include <string.h>
 
 static bool is_digit(char c)
@@ -28,8 +29,7 @@ int decimal_parse(struct slice text, struct decimal *out)
             point = true;
             continue;
         }
-        if (!is_digit(c) || __builtin_mul_overflow(digits, 10, &digits) ||
-            __builtin_add_overflow(digits, c - '0', &digits)) {
+        if (!is_digit(c) || ckd_mul(&digits, digits, 10) || ckd_add(&digits, digits, c - '0')) {
             return -1;
         }
         after_point += point ? 1 : 0;
@@ -50,7 +50,7 @@ int decimal_to_minor(struct decimal d, uint8_t scale, int64_t *minor)
         return -1;
     }
     for (i = d.after_point; i < scale; i++) {
-        if (__builtin_mul_overflow(v, 10, &v)) {
+        if (ckd_mul(&v, v, 10)) {
             return -1;
         }
     }
@@ -98,8 +98,8 @@ int money_parse(struct slice text, wide_sum *minor, uint8_t *scale)
 
         if (c == '.' && text.len - i - 1 <= SCALE_MAX) {
             *scale = (uint8_t)(text.len - i - 1);
-        } else if (!is_digit(c) || __builtin_mul_overflow(*minor, 10, minor) ||
-                   __builtin_add_overflow(*minor, sign * (c - '0'), minor)) {
+        } else if (!is_digit(c) || ckd_mul(minor, *minor, 10) ||
+                   ckd_add(minor, *minor, sign * (c - '0'))) {
             return -1;
         }
     }

@@ -6,7 +6,7 @@
 #ifndef FLORIN_MONEY_H
 #define FLORIN_MONEY_H
 
-#include <stdbool.h>
+#include <stdckdint.h>
 #include <stdint.h>
 
 #include "statemachine/base/bytes.h"
@@ -81,12 +81,12 @@ int money_parse(struct slice text, wide_sum *minor, uint8_t *scale);
 /* Checked sums: true when the result fits and was written. */
 static inline bool money_add(int64_t a, int64_t b, int64_t *sum)
 {
-    return !__builtin_add_overflow(a, b, sum);
+    return !ckd_add(sum, a, b);
 }
 
 static inline bool money_sub(int64_t a, int64_t b, int64_t *difference)
 {
-    return !__builtin_sub_overflow(a, b, difference);
+    return !ckd_sub(difference, a, b);
 }
 
 #endif

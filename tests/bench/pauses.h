@@ -7,8 +7,6 @@
 #ifndef FLORIN_BENCH_PAUSES_H
 #define FLORIN_BENCH_PAUSES_H
 
-#include <stdbool.h>
-
 struct pauses {
     unsigned n; /* of more than 10 ms, on all processors together */
     double total_ms, longest_ms;

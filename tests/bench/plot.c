@@ -1,7 +1,6 @@
 #include "tests/bench/plot.h"
 
 #include <math.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 enum { WIDTH = 640, HEIGHT = 400, LEFT = 70, RIGHT = 620, TOP = 50, BOTTOM = 350 };

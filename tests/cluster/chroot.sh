@@ -82,6 +82,7 @@ Components: main
 Signed-By: /usr/share/keyrings/debian-archive-keyring.gpg
 END
 fi
+tests/cluster/security_source.sh "$root" "$suite"
 rm -rf "$root"/var/lib/apt/lists/* # as a fresh image has it
 mount --bind "$root" "$root" # tests that make mounts of their own need / to be one
 mount -t proc proc "$root/proc"

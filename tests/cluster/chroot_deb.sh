@@ -67,6 +67,7 @@ debootstrap --variant=minbase --include=curl "$suite" "$root" "$mirror" >"$root.
 rm -f "$root.log"
 cp /etc/resolv.conf /etc/hosts "$root/etc/"
 apt-config dump | grep -iE '^Acquire::[a-z]+::Proxy' >"$root/etc/apt/apt.conf.d/90proxy" || true
+tests/cluster/security_source.sh "$root" "$suite"
 mount -t proc proc "$root/proc"
 inside 'apt-get -qq update'
 

@@ -2,7 +2,6 @@
 #ifndef FLORIN_TEST_CLUSTER_H
 #define FLORIN_TEST_CLUSTER_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/types.h>
 
@@ -102,8 +101,8 @@ void cluster_url(const struct cluster *c, int i, char url[static URL_MAX], const
 void cluster_destroy(struct cluster *c, bool keep);
 
 /* Ends the test: says what, kills the nodes, keeps the folder. */
-void cluster_die(struct cluster *c, const char *format, ...)
-    __attribute__((format(printf, 2, 3), noreturn));
+[[noreturn]] void cluster_die(struct cluster *c, const char *format, ...)
+    __attribute__((format(printf, 2, 3)));
 
 uint64_t test_now_us(void);
 

@@ -27,7 +27,7 @@ alerts-test: $(BINARIES) ## test the Prometheus alert rules (as root: installs p
 	@cluster-config/tools/deps.sh run monitoring
 	@tests/cluster/test_monitoring.sh $(BINARIES)
 
-haproxy-test: $(BINARIES) ## test the sample HAProxy configuration (as root: installs haproxy)
+haproxy-test: has-node $(BINARIES) ## test the sample HAProxy configuration (as root: installs haproxy)
 	@cluster-config/tools/deps.sh run haproxy
 	@tests/cluster/test_haproxy.sh $(BINARIES)
 

@@ -14,7 +14,7 @@ static const char *const field_names[FLIP_FIELDS] = {
     "branch key's size", "branch key", "table record", "first pages",
 };
 
-static __attribute__((noreturn)) void give_up(const char *what)
+[[noreturn]] static void give_up(const char *what)
 {
     perror(what);
     exit(2);

@@ -2,7 +2,6 @@
 #ifndef FLORIN_TEST_FLIPS_H
 #define FLORIN_TEST_FLIPS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -4,7 +4,6 @@
 
 #include <curl/curl.h>
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 struct http {

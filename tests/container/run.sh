@@ -62,6 +62,7 @@ make_base() {
         'Created-By: Packages' 'Origin: Debian' 'Component: main' | awk '$1 !~ /-/ && !n++ {print $2}')
     quietly debootstrap --variant=minbase "$suite" "$root" "${mirror:?apt names no Debian mirror}"
     apt-config dump | grep -iE '^Acquire::[a-z]+::Proxy' >"$root/etc/apt/apt.conf.d/90proxy" || true
+    tests/cluster/security_source.sh "$root" "$suite"
     rm -f "$root"/var/cache/apt/archives/*.deb
     container=$("${buildah[@]}" from scratch)
     quietly "${buildah[@]}" add "$container" "$root" /

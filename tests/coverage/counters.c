@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 void save_counters(void) __asm__("__gcov_dump");
-_Noreturn void real_exit(int code) __asm__("__real__exit");
-_Noreturn void save_and_exit(int code) __asm__("__wrap__exit");
+[[noreturn]] void real_exit(int code) __asm__("__real__exit");
+[[noreturn]] void save_and_exit(int code) __asm__("__wrap__exit");
 
 void save_and_exit(int code)
 {

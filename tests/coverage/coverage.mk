@@ -25,7 +25,7 @@ coverage-suites:
 
 $(BUILD)/tests/coverage/kill.so: tests/coverage/kill.c tests/coverage/counters.h
 	@mkdir -p $(@D)
-	$(call say,CC)$(CC) -std=gnu11 $(WARNINGS) -I. -fPIC -shared $< -o $@
+	$(call say,CC)$(CC) -std=gnu23 $(WARNINGS) -I. -fPIC -shared $< -o $@
 
 ifeq ($(DEFINES),--coverage)
 LDFLAGS += --coverage

@@ -2,7 +2,6 @@
 #define _GNU_SOURCE /* TEMP_FAILURE_RETRY */
 #include <errno.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>

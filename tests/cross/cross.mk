@@ -2,15 +2,14 @@
 
 CROSS    := $(BUILD)/arm64
 SYSROOT  := $(abspath $(CROSS)/sysroot)
-CROSS_MAKE = $(MAKE) --no-print-directory BUILD=$(CROSS) CC='aarch64-linux-gnu-gcc --sysroot=$(SYSROOT)' \
+CROSS_MAKE = $(MAKE) --no-print-directory BUILD=$(CROSS) CC='clang-22 --target=aarch64-linux-gnu --sysroot=$(SYSROOT)' \
     OPTIMIZE=-O3 EMULATOR='$(QEMU)'
 # The default model has pointer authentication, which is slow to emulate.
 QEMU := qemu-aarch64 -cpu neoverse-n1 -L $(SYSROOT)
 for_arm64 = $(patsubst $(BUILD)/%,$(CROSS)/%,$(1))
 
 cross-test: ## build for arm64, and run the unit tests, replay and a mixed cluster under qemu (as root)
-	@cluster-config/tools/deps.sh run node cross
-	@command -v npm >/dev/null || cluster-config/tools/deps.sh npm
+	@cluster-config/tools/deps.sh run cross
 	@$(MAKE) --no-print-directory -s $(NPM_TOOLS)
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(SYSROOT)/.unpacked $(BINARIES)
 	@$(CROSS_MAKE) -j$(JOBS) $(call for_arm64,$(BINARIES) $(SITE))

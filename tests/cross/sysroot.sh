@@ -17,7 +17,7 @@ apt_get() {
 }
 
 # Of the alternatives in Build-Depends, this takes those that the native build uses.
-packages=(libc6-dev libcmocka-dev libyaml-dev)
+packages=(libc6-dev libcmocka-dev libyaml-dev "$(dpkg-query -W -f='${Depends}' clang-22 | grep -o 'libgcc-[0-9]*-dev')")
 while read -r package; do
     [ "$(dpkg-query -W -f='${db:Status-Status}' "$package" 2>/dev/null)" != installed ] || packages+=("$package")
 done < <(grep -o 'lib[a-z0-9.-]*-dev' debian/control | grep -v libraft)

@@ -146,7 +146,7 @@ void demo_stage_incidents(struct demo *d)
         withdrawals,           goodwill, bad_signatures,     high_roller,
         missing_wins,          late_win, demo_grant_bonuses,
     };
-    _Static_assert(REGULARS % QTECH == HUB88, "the first incident is at Hub88");
+    static_assert(REGULARS % QTECH == HUB88, "the first incident is at Hub88");
 
     printf("Paste these into the console's search box:\n");
     for (unsigned i = 0; i < PLAYERS - REGULARS; i++) {

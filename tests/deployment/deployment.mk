@@ -5,11 +5,11 @@ PACKAGE     ?= $(DEPLOYMENT)/florin.deb
 OLD_PACKAGE ?= $(DEPLOYMENT)/florin-$(PREVIOUS).deb
 TRIXIE      := $(DEPLOYMENT)/trixie
 
-deployment-test: ## run the Ansible playbooks on hosts with systemd, under bets (as root): SEED= STEPS= ONLY=door
+deployment-test: has-node ## run the Ansible playbooks on hosts with systemd, under bets (as root): SEED= STEPS= ONLY=door
 ifdef NO_HISTORY
 	@$(call say_skipped,building the previous release)
 else
-	@cluster-config/tools/deps.sh run deb node deployment
+	@cluster-config/tools/deps.sh run deb deployment
 	@$(MAKE) --no-print-directory -j$(JOBS) $(DEPLOYMENT)/image/.built $(DEPLOYMENT)/ansible-core.deb $(PACKAGE) $(OLD_PACKAGE) \
 		$(if $(filter years,$(ONLY)),$(TRIXIE).deb)
 	@SEED=$(or $(SEED),1) OLD_COMMIT=$(COMMIT_$(PREVIOUS)) FROM=$(PREVIOUS) TRIXIE=$(TRIXIE) \

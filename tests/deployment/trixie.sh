@@ -30,7 +30,7 @@ make_system() { # IMAGE DIR
     apt-config dump | grep -iE '^Acquire::[a-z]+::Proxy' >"$builder/etc/apt/apt.conf.d/90proxy" || true
     echo "deb $mirror trixie main" >"$builder/etc/apt/sources.list"
     mkdir "$builder/florin"
-    cp --parents cluster-config/tools/{deps,download-libraft}.sh "$builder/florin"
+    cp --parents cluster-config/tools/{compiler,deps,download-libraft}.sh "$builder/florin"
     # The libraries that the build needs include those that the package needs.
     inside 'apt-get clean; apt-get -qq update; apt-get -qq -y -o Dpkg::Options::=--force-confold full-upgrade
         /florin/cluster-config/tools/deps.sh run; apt-get -qq install -y --no-install-recommends debhelper build-essential'

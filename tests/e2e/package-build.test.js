@@ -26,7 +26,7 @@ test('the package of the deployment test holds the given programs, and compiles 
 
 test("Clang gets link-time optimization without GCC's own option", async () => {
   const object = join(dir, 'statemachine/base/alloc.o');
-  const { stdout } = await run('make', ['--dry-run', 'CC=clang', 'LTO=1', `BUILD=${dir}`, object], { env });
-  assert.match(stdout, /clang .* -flto/);
+  const { stdout } = await run('make', ['--dry-run', 'CC=clang-22', 'LTO=1', `BUILD=${dir}`, object], { env });
+  assert.match(stdout, /clang-22 .* -flto/);
   assert.doesNotMatch(stdout, /-mstringop-strategy/);
 });

@@ -16,7 +16,7 @@ FUZZED    := $(or $(ONLY:%=$(BUILD)/tests/fuzz/fuzz_%),$(FUZZ_TARGETS))
 
 fuzz: ## fuzz every target, or ONLY='body sso', for TIME= seconds each, FUZZ_JOBS= at once (clang)
 	@cluster-config/tools/deps.sh run test fuzz
-	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/fuzz CC=clang WERROR= \
+	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/fuzz CC=clang-22 WERROR= \
 	    SANITIZE=address,undefined,fuzzer-no-link fuzz-programs
 	@printf '%s\n' $(notdir $(FUZZED)) | \
 	    TIME=$(or $(TIME),60) FUZZ=$(BUILD)/fuzz xargs -P $(FUZZ_JOBS) -n 1 tests/fuzz/run.sh

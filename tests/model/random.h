@@ -2,7 +2,6 @@
 #ifndef FLORIN_MODEL_RANDOM_H
 #define FLORIN_MODEL_RANDOM_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 struct chance {

@@ -10,7 +10,7 @@ has_namespaces() { unshare --net --mount --pid --fork --mount-proc true; }
 has_loop_devices() { [ -e /dev/loop-control ]; }
 has_git_history() { [ "$(git rev-parse --is-shallow-repository)" = false ]; }
 has_rabbitmq() { has_root || dpkg -s rabbitmq-server; } # root installs it
-has_clang() { has_root || command -v clang; }
+has_clang() { has_root || command -v clang-22; }
 has_micromamba() { command -v micromamba || [ -e "${BUILD:-build}/kubernetes/installed" ]; }
 
 # Options of the calling make, or of the shell, must not narrow a suite or give it another program.

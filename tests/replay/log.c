@@ -7,7 +7,7 @@
 
 enum { CHUNK_BYTES = 1 << 16, CONTENT_MAX_BYTES = 1 << 30 };
 
-static _Noreturn void refuse(const char *path, const char *why)
+[[noreturn]] static void refuse(const char *path, const char *why)
 {
     fprintf(stderr, "replay: %s: %s\n", path, why);
     exit(2);

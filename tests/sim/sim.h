@@ -12,7 +12,6 @@
 #ifndef FLORIN_SIM_H
 #define FLORIN_SIM_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

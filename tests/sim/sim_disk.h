@@ -10,7 +10,6 @@
 #ifndef FLORIN_SIM_DISK_H
 #define FLORIN_SIM_DISK_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

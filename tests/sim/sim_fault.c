@@ -8,7 +8,7 @@
 #include "tests/sim/sim_net.h"
 #include "tests/sim/sim_progress.h"
 
-_Static_assert((int)COUNT_SLOW_LINKS + 1 == (int)FAULT_KINDS, "the same order");
+static_assert((int)COUNT_SLOW_LINKS + 1 == (int)FAULT_KINDS, "the same order");
 
 const char *count_name(enum sim_count c)
 {

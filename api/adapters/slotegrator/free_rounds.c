@@ -2,6 +2,7 @@
  * under Florin's reference, but promises nothing about a repeated request. So a request is repeated
  * only after a look-up has shown that the campaign does not exist. */
 #include <inttypes.h>
+#include <stdckdint.h>
 #include <stdio.h>
 
 #include "api/adapters/slotegrator/launch.h"
@@ -26,7 +27,7 @@ static bool multiply(struct decimal *product, const struct value *value)
     }
     product->after_point += factor.after_point;
     return product->after_point <= SCALE_MAX &&
-           !__builtin_mul_overflow(product->digits, factor.digits, &product->digits);
+           !ckd_mul(&product->digits, product->digits, factor.digits);
 }
 
 /* The stake of a round is bet_per_line times lines times the denomination. A bet_per_line of "min",

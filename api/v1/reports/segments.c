@@ -14,7 +14,7 @@
 
 #define HEADER "Florin-Unknown-Segments"
 
-_Static_assert((ID_MAX + 1) / 2 <= 64, "a bitmap has a bit for each segment of a list");
+static_assert((ID_MAX + 1) / 2 <= 64, "a bitmap has a bit for each segment of a list");
 
 void report_take_segments(struct report_run *run, unsigned shard, struct slice head)
 {

@@ -8,7 +8,7 @@
 #include "statemachine/files/scratch.h"
 #include "api/v1/reports/output.h"
 
-_Static_assert((int)REPORT_COLUMNS_MAX <= XLSX_COLUMNS_MAX, "a workbook takes every column");
+static_assert((int)REPORT_COLUMNS_MAX <= XLSX_COLUMNS_MAX, "a workbook takes every column");
 
 struct rows {
     struct report_run *run;

@@ -4,7 +4,6 @@
 #define FLORIN_CTL_H
 
 #include <jansson.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

@@ -1,6 +1,8 @@
 /* The options and the output of a preview; preview.h has the contract. */
 #include "cluster-config/ctl/cli/preview.h"
 
+#include <stdckdint.h>
+
 #include "statemachine/types/money.h"
 
 void ctl_put_preview(const struct ctl *ctl, json_t *body)
@@ -29,7 +31,7 @@ static json_t *row_of(const json_t *effect, const char *name)
 
     if (money_parse(slice_of(before), &minor, &scale) == 0 &&
         money_parse(slice_of(change), &change_minor, &scale) == 0 &&
-        !__builtin_add_overflow(minor, change_minor, &minor)) {
+        !ckd_add(&minor, minor, change_minor)) {
         money_format(minor, scale, after);
     }
     return json_pack("{ss ss ss ss ss}", "currency", ctl_text(effect, "currency"), "funds", name,

@@ -5,7 +5,6 @@
 #define FLORIN_CTL_DEPLOYMENT_HOST_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 /* A host that has answered must say whether it has data, or it would be taken for an empty one. */
 void deployment_check_data_known(const json_t *host, json_t *refusals);

@@ -7,7 +7,6 @@
 #define FLORIN_CTL_DEPLOYMENT_PLAN_FACTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 struct archiver_facts {
     bool is_configured, is_enabled;

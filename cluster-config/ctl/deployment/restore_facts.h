@@ -7,7 +7,6 @@
 #define FLORIN_CTL_DEPLOYMENT_RESTORE_FACTS_H
 
 #include <jansson.h>
-#include <stdbool.h>
 
 enum { RESTORE_VOTERS_MIN = 3, RESTORE_VOTERS_MAX = 5 }; /* of each shard */
 

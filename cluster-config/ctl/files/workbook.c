@@ -26,14 +26,9 @@
 /* Debian's own, because another Python on the PATH does not see Debian's packages. */
 #define PYTHON "/usr/bin/python3"
 
-__asm__(".pushsection .rodata\n"
-        ".global florin_workbook_script\n"
-        "florin_workbook_script:\n"
-        ".incbin \"cluster-config/ctl/files/workbook.py\"\n"
-        ".byte 0\n"
-        ".popsection\n");
-
-extern const char florin_workbook_script[];
+static const unsigned char script[] = {
+#embed "workbook.py" suffix(, 0)
+};
 
 enum { SCRIPT_FILES = 4 };
 
@@ -42,7 +37,7 @@ static int run_script(FILE *const files[static SCRIPT_FILES], struct workbook_op
                       struct fault *fault)
 {
     const char *ids = options.literal_ids ? "literal" : "checked";
-    const char *argv[] = {PYTHON, "-I",          "-Xutf8", "-c", florin_workbook_script,
+    const char *argv[] = {PYTHON, "-I",          "-Xutf8", "-c", (const char *)script,
                           ids,    options.sheet, NULL};
     posix_spawn_file_actions_t actions;
     int copies[SCRIPT_FILES], status = -1;

@@ -2,7 +2,6 @@
 #ifndef FLORIN_CTL_WORKBOOK_H
 #define FLORIN_CTL_WORKBOOK_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 

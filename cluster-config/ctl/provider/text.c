@@ -10,6 +10,7 @@
 
 #include <inttypes.h>
 #include <sodium.h>
+#include <stdckdint.h>
 
 #include "cluster-config/ctl/provider/client.h"
 
@@ -55,10 +56,10 @@ bool provider_decimal_parse(struct slice text, int64_t *amount)
         }
         if (in_fraction) {
             weight /= 10;
-        } else if (__builtin_mul_overflow(sum, 10, &sum)) {
+        } else if (ckd_mul(&sum, sum, 10)) {
             return false;
         }
-        if (c < '0' || c > '9' || __builtin_add_overflow(sum, (c - '0') * weight, &sum)) {
+        if (c < '0' || c > '9' || ckd_add(&sum, sum, (c - '0') * weight)) {
             return false;
         }
     }

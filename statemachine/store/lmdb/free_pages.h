@@ -10,7 +10,6 @@
 #define FLORIN_FREE_PAGES_H
 
 #include <lmdb.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

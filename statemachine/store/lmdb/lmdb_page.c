@@ -4,13 +4,13 @@
 
 #include <lmdb.h>
 
-_Static_assert(MDB_VERSION_MAJOR == 0 && MDB_VERSION_MINOR == 9, "another layout of pages?");
-_Static_assert(sizeof(size_t) == 8 && sizeof(void *) == 8 &&
-                   __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
-               "stores, backups and snapshots use LMDB's 64-bit little-endian layout");
-_Static_assert(sizeof(struct page_head) == 16 && sizeof(struct node_head) == 8 &&
-                   sizeof(struct lmdb_tree) == 48,
-               "LMDB's own");
+static_assert(MDB_VERSION_MAJOR == 0 && MDB_VERSION_MINOR == 9, "another layout of pages?");
+static_assert(sizeof(size_t) == 8 && sizeof(void *) == 8 &&
+                  __BYTE_ORDER__ == __ORDER_LITTLE_ENDIAN__,
+              "stores, backups and snapshots use LMDB's 64-bit little-endian layout");
+static_assert(sizeof(struct page_head) == 16 && sizeof(struct node_head) == 8 &&
+                  sizeof(struct lmdb_tree) == 48,
+              "LMDB's own");
 
 static size_t offset_of(const uint8_t *page, unsigned i)
 {

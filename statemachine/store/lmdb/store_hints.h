@@ -9,7 +9,6 @@
 #ifndef FLORIN_STORE_HINTS_H
 #define FLORIN_STORE_HINTS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 

@@ -15,7 +15,6 @@
 #include <limits.h>
 #include <lmdb.h>
 #include <pthread.h>
-#include <stdbool.h>
 #include <stdio.h>
 
 #include "statemachine/store/lmdb/free_pages.h"

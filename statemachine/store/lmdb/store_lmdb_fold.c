@@ -26,7 +26,7 @@ enum {
     FOLD_FROM = 8,
 };
 
-_Static_assert(FOLD_FROM < FOLD_SLOTS - 1, "others can wait while these are folded");
+static_assert(FOLD_FROM < FOLD_SLOTS - 1, "others can wait while these are folded");
 
 /* All but the table's own tree. */
 static unsigned count_waiting(const struct store_work *w)

@@ -39,7 +39,7 @@
 
 enum { SLOTS_A_COMMIT = 2 }; /* its run's, and one for a merge */
 
-_Static_assert(RUN_SLOTS > RUN_LEVELS * (RUN_FANOUT - 1) + SLOTS_A_COMMIT, "see above");
+static_assert(RUN_SLOTS > RUN_LEVELS * (RUN_FANOUT - 1) + SLOTS_A_COMMIT, "see above");
 
 static unsigned slots_used(const struct store_manifest *m)
 {

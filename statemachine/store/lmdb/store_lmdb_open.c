@@ -30,7 +30,7 @@ const char *const store_lmdb_names[TABLE_COUNT] = {STORE_TABLES(X)};
 #undef X
 
 #define X(table, name, properties)                                                                 \
-    _Static_assert(sizeof(name) - 1 <= STORE_TABLE_NAME_MAX, "table name is too long");
+    static_assert(sizeof(name) - 1 <= STORE_TABLE_NAME_MAX, "table name is too long");
 STORE_TABLES(X)
 #undef X
 

@@ -19,7 +19,7 @@ enum {
 };
 #define MAGIC 0xBEEFC0DEu
 
-_Static_assert(sizeof(struct lmdb_meta) == 136, "LMDB's own");
+static_assert(sizeof(struct lmdb_meta) == 136, "LMDB's own");
 
 /* Keys in a part of a tree: from `low` on, below `high`. Without a base: no bound. */
 struct range {

@@ -19,7 +19,7 @@
 #include "statemachine/store/changes.h"
 #include "statemachine/store/lmdb/store_hints.h"
 
-_Static_assert(HINTS_SLOTS == FOLD_SLOTS - 1, "all but the table's own tree");
+static_assert(HINTS_SLOTS == FOLD_SLOTS - 1, "all but the table's own tree");
 
 /* How many slots of the table a file of this format has. */
 static unsigned slots_in_file(enum store_table table, int format)

@@ -9,6 +9,8 @@
  * win, and may omit both. */
 #include "statemachine/types/dialect/play.h"
 
+#include <stdckdint.h>
+
 #include "statemachine/base/split.h"
 #include "statemachine/types/texts.h"
 
@@ -39,7 +41,7 @@ int play_amount_to_minor(struct slice text, uint8_t scale, int64_t *minor, bool 
     for (size_t i = 0; i < whole.len + scale; i++) {
         size_t at = i < whole.len ? i : i + 1; /* skips the point */
 
-        if (__builtin_mul_overflow(*minor, 10, minor) ||
+        if (ckd_mul(minor, *minor, 10) ||
             !money_add(*minor, at < text.len ? text.base[at] - '0' : 0, minor)) {
             return -1;
         }

@@ -8,7 +8,6 @@
 #define FLORIN_BENCH_LOAD_H
 
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 
 enum {

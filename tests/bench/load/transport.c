@@ -5,7 +5,6 @@
 #include <fcntl.h>
 #include <netinet/tcp.h>
 #include <signal.h>
-#include <stdbool.h>
 #include <unistd.h>
 
 static bool handshake(struct transport *t, SSL_CTX *tls)

@@ -13,7 +13,6 @@
 #include <limits.h>
 #include <signal.h>
 #include <stdatomic.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -50,7 +49,7 @@ static struct {
     int (*fallocate)(int, int, off_t, off_t);
 } host;
 
-static _Thread_local time_t skipped_s;
+static thread_local time_t skipped_s;
 
 __attribute__((constructor)) static void start(void)
 {

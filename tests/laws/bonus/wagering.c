@@ -67,7 +67,9 @@ static void revise(struct trial *t, const struct table *s)
 static void play(struct trial *t, struct table *s, bool may_bet, bool stray_wins)
 {
     unsigned round = chance_below(&t->chance, ROUNDS), kind = chance_below(&t->chance, 10);
-    const char *id = (s->ids[s->n] = expand(t, "t%u", s->n)).chars;
+
+    s->ids[s->n] = expand(t, "t%u", s->n);
+    const char *id = s->ids[s->n].chars;
     struct text place = expand(t, "round r%u {game {slots|slots|dice|cards}|}", round);
 
     if (may_bet && (kind < 4 || s->last_bet == 0)) {

@@ -23,7 +23,7 @@ static atomic_int threads_left;
 int pthread_create(pthread_t *thread, const pthread_attr_t *attr, void *(*routine)(void *),
                    void *arg)
 {
-    __typeof__(pthread_create) *next = dlsym(RTLD_NEXT, "pthread_create");
+    typeof(pthread_create) *next = dlsym(RTLD_NEXT, "pthread_create");
 
     return threads_left-- > 0 ? next(thread, attr, routine, arg) : EAGAIN;
 }

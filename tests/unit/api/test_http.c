@@ -44,7 +44,7 @@ static void chunked_bodies_are_read(void **state)
     snprintf(text, sizeof text,
              "POST /v1/wins HTTP/1.1\r\nHost: x\r\n" AUTH "Transfer-Encoding: chunked\r\n\r\n"
              "1\r\n{\r\n%zx\r\n%s\r\n0\r\n\r\n",
-             sizeof WIN("chunk-1") - 2, WIN("chunk-1") + 1);
+             sizeof WIN("chunk-1") - 2, &WIN("chunk-1")[1]);
     say(fd, text);
     hear(fd, "\"hash\":", &b);
     assert_true(heard(&b, "HTTP/1.1 200 OK\r\n"));

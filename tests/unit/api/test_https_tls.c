@@ -239,7 +239,7 @@ static void a_ticket_spares_the_next_handshake(void **state)
     struct scene *s = *state;
     struct tls_client c = enter(s);
     SSL_SESSION *session;
-    char data[1] = "x";
+    [[gnu::nonstring]] char data[1] = "x";
 
     client_say(&c, data, 1);
     client_hear_all(&c, data, 1); /* the ticket came with it */

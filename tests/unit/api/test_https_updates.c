@@ -52,7 +52,7 @@ static void new_keys_without_end_leave_the_others_their_turn(void **state)
     struct scene *s = *state;
     struct flood f = {.client = enter(s)};
     struct tls_client other = enter(s);
-    char data[5] = "hello";
+    [[gnu::nonstring]] char data[5] = "hello";
     pthread_t thread;
     unsigned trips = 0;
 

@@ -2,7 +2,6 @@
  * and meanwhile loses disks, hosts and secrets, switches over and fails over. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>

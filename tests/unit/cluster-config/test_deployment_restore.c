@@ -2,7 +2,6 @@
  * which the playbook would go ahead. test_restore_world.c has whole runs. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>

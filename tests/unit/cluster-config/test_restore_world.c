@@ -24,7 +24,6 @@
  *    the bets taken before a host first got the record. The exceptions of law 2 apply. */
 #include <setjmp.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stddef.h>
 #include <stdlib.h>
 #include <string.h>

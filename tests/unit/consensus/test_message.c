@@ -247,7 +247,7 @@ static struct raft_message install_of(char *manifest, size_t len)
 static void test_install_snapshot(void **state)
 {
     static char large[MESSAGE_MANIFEST_MAX + 1];
-    char manifest[5] = "state";
+    [[gnu::nonstring]] char manifest[5] = "state";
     struct raft_message m = install_of(manifest, 5), out;
 
     (void)state;

@@ -200,7 +200,7 @@ static void end_backup(struct world *w, struct vault_backup *b, struct bytes *co
 {
     static const uint8_t hash_key[16] = "a key for tests";
     char path[300];
-    struct machine *m;
+    struct machine *m = NULL;
     int64_t n;
     int fd;
 

@@ -31,7 +31,7 @@ static inline struct rig *rig_of(void **state)
 }
 
 /* What seals the secrets of hmac keys in tests. */
-static const struct keyring rig_keyring = {1, {"the key of a box that holds keys"}};
+static const struct keyring rig_keyring = {1, {"a key of a box that holds keys"}};
 
 static inline void rig_take_line(struct reporter *reporter, enum level level, const char *room,
                                  const char *message, const char *fields)

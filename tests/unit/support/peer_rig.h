@@ -167,7 +167,8 @@ static inline bool rig_send(struct rig_node *node, uint64_t peer, size_t len)
     return sent;
 }
 
-static const uint8_t rig_secret[HANDSHAKE_SECRET_BYTES] = "thirty-two bytes, known to all..";
+[[gnu::nonstring]] static const uint8_t rig_secret[HANDSHAKE_SECRET_BYTES] =
+    "thirty-two bytes, known to all..";
 
 static inline struct peer_options rig_options(struct rig *rig, uint64_t id)
 {

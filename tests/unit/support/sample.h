@@ -3,7 +3,6 @@
 #ifndef FLORIN_SAMPLE_H
 #define FLORIN_SAMPLE_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>

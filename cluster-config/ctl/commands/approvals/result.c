@@ -7,6 +7,8 @@
  * take 30 from the player. */
 #include "cluster-config/ctl/commands/approvals/result.h"
 
+#include <stdckdint.h>
+
 #include "cluster-config/ctl/client/path.h"
 #include "statemachine/types/money.h"
 
@@ -23,7 +25,7 @@ static void add_member(struct amount *sum, int sign, const json_t *object, const
     struct amount term;
 
     if (money_parse(slice_of(ctl_text(object, name)), &term.minor, &term.scale) == 0 &&
-        !__builtin_add_overflow(sum->minor, sign * term.minor, &term.minor)) {
+        !ckd_add(&term.minor, sum->minor, sign * term.minor)) {
         *sum = term;
     }
 }
