@@ -15,7 +15,7 @@ $(BUILD)/client-%/dist/index.js: | $(CLIENT_DIR)/node_modules/.package-lock.json
 	@mkdir -p $(@D)
 	@git archive $(COMMIT_$*):$(CLIENT_DIR) src package.json tsconfig.json | tar -x -C $(@D)/..
 	@ln -sfn $(CURDIR)/$(CLIENT_DIR)/node_modules $(@D)/../node_modules
-	$(call say,TSC)$(CLIENT_DIR)/node_modules/.bin/tsc --noCheck --declaration false -p $(@D)/..
+	$(call say,TSC)$(CLIENT_DIR)/node_modules/.bin/tsc --noCheck --declaration false --rootDir $(@D)/../src -p $(@D)/..
 
 STATE_DIGEST := $(BUILD)/tests/upgrade/state_digest
 

@@ -35,12 +35,6 @@ const client = (key, options) =>
 const bet = (id, player, amount = '10') => ({ body: { id, player, currency: 'EUR', amount } });
 const entriesOf = async (id) => (await cluster.ledger()).filter((entry) => entry.id === id);
 
-async function collect(iterable) {
-  const items = [];
-  for await (const item of iterable) items.push(item);
-  return items;
-}
-
 /** A server of the test's own. `handle` gets each request with its body. */
 async function serve(t, handle) {
   const server = createServer(async (request, response) => handle(request, response, await buffer(request)));
@@ -60,10 +54,9 @@ test('the types accept right calls and reject wrong ones, and CommonJS loads the
   cluster.write('report.cts', `import { Florin } from 'florin-client';
     new Florin({ endpoints: '${urls}', key: '${cluster.keys.auditor}', deadlineMs: 120_000 })
       .get('/v1/reports/ggr', { query: { group_by: 'provider' } }).then(({ rows }) => console.log(rows));`);
-  await must(join(PACKAGE, 'node_modules/.bin/tsc'), ['--strict', '--skipLibCheck', '--module', 'node16', 'usage.ts', 'report.cts']);
-  // Jest and older versions of Node cannot require an ES module.
-  const flags = process.features.require_module ? ['--no-experimental-require-module'] : [];
-  assert.equal(await must(process.execPath, [...flags, 'report.cjs']), '[]');
+  await must(join(PACKAGE, 'node_modules/.bin/tsc'), ['--strict', '--skipLibCheck', '--module', 'nodenext', 'usage.ts', 'report.cts']);
+  assert.match(readFileSync(cluster.path('report.cjs'), 'utf8'), /require\("florin-client"\)/);
+  assert.equal(await must(process.execPath, ['report.cjs']), '[]');
 });
 
 test('a bet is booked once although the leader dies before its response arrives', async (t) => {
@@ -207,7 +200,7 @@ test('small pages add up to the whole list, for each kind of cursor', async () =
     ['/v1/events', 'events'],
     ['/v1/payments', 'payments', { query: { from: '2020-01-01' } }],
   ]) {
-    const pages = await collect(operator.pages(route, { path, query: { ...query, limit: 2 } }));
+    const pages = await Array.fromAsync(operator.pages(route, { path, query: { ...query, limit: 2 } }));
     assert.ok(pages.length > 1, route);
     assert.deepEqual(pages.flatMap((page) => page[member]), (await operator.get(route, { path, query }))[member]);
   }
@@ -323,7 +316,7 @@ test('the event stream goes on when its node dies, and resumes from a saved curs
     assert.deepEqual(delivery.event, seen[1].event);
     break;
   }
-  await assert.rejects(collect(client('provider').events()), { code: 'forbidden', message: /needs the role platform, operator or auditor\. This key's role is provider/ });
+  await assert.rejects(Array.fromAsync(client('provider').events()), { code: 'forbidden', message: /needs the role platform, operator or auditor\. This key's role is provider/ });
 });
 
 test('a stream that falls silent or stops inside a message is replaced', async (t) => {

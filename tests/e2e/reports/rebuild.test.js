@@ -60,7 +60,7 @@ test('damage is repaired, while running and across a restart', async (t) => {
   await node.kill();
   await node.start().ready();
   await bet(cluster);
-  assert.equal(await staked(node), ++bets);
+  assert.equal(await staked(node), bets + 1);
   assert.equal(await reportMetric(node, 'rebuilds_total'), 0);
 });
 

@@ -170,7 +170,7 @@ export function historyCard(params, providers, currencies) {
     view.value = choice.value;
     bar.dispatchEvent(new Event('change'));
   });
-  const toggle = button([icon('filter'), 'Filter'], () => showFilters(bar.hidden), 'small');
+  const toggle = button([icon('filter'), 'Filter'], () => showFilters(Boolean(bar.hidden)), 'small');
   // Filters that are in use stay in view, so that nobody takes a part of the history for all of it.
   const isFiltered = () => [...bar.querySelectorAll('.field :is(input, select)')].some((control) => Reflect.get(control, 'value'));
   /** @param {boolean} wanted */

@@ -24,7 +24,7 @@ const filtersInUse = (bar) => [...bar.querySelectorAll('.field')].map((field) =>
 export function foldedFilters(fields, render, startsOpen = false, onInvalid = undefined) {
   const [bar, results] = filtered(fields, render, onInvalid);
   const summary = div('in-use');
-  const toggle = button([icon('filter'), 'Filter'], () => show(bar.hidden), 'small');
+  const toggle = button([icon('filter'), 'Filter'], () => show(Boolean(bar.hidden)), 'small');
 
   /** @param {boolean} isOpen */
   function show(isOpen) {

@@ -190,7 +190,7 @@ export function menu(title, buttons) {
     opener.focus(); // a dialog returns the focus to where it was
     show(false);
   };
-  opener.addEventListener('click', () => show(list.hidden));
+  opener.addEventListener('click', () => show(Boolean(list.hidden)));
   list.addEventListener('click', close, { capture: true });
   element.addEventListener('keydown', ({ key }) => key === 'Escape' && close());
   const closeIfOutside = (/** @type {Event} */ event) => event.composedPath().includes(element) || show(false);

@@ -67,7 +67,8 @@ export class StandIn {
     const request = { method, path, query, headers, body, socket };
     this.requests.push(request);
     if (this.fault) return this.fault(request, response);
-    let [status, answer] = [200];
+    let status = 200;
+    let answer;
     try {
       answer = await this.answer(request);
     } catch (error) {
