@@ -9,7 +9,6 @@ import { fork } from 'node:child_process';
 import { randomInt, randomUUID } from 'node:crypto';
 import { openSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
 
 import { send } from '../e2e/support/http.js';
 import { Slotegrator } from '../e2e/support/providers/slotegrator.js';
@@ -91,7 +90,7 @@ async function serve() {
 
 function detach(logFile) {
   const log = openSync(logFile, 'a');
-  const child = fork(fileURLToPath(import.meta.url), { detached: true, stdio: ['ignore', log, log, 'ipc'] });
+  const child = fork(import.meta.filename, { detached: true, stdio: ['ignore', log, log, 'ipc'] });
   child.on('message', () => process.exit());
   child.on('exit', () => {
     console.error(`the provider of free rounds did not start; see ${logFile}`);

@@ -32,7 +32,7 @@ const succeed = (...command) => succeedIn(cwd, ...command);
 
 /** The lines in order, with `...` for any text and any amount of space between words. */
 function pattern(expected) {
-  const quote = (text) => text.replace(/[^\w\s]/g, '\\$&').replace(/ +/g, ' +');
+  const quote = (text) => text.split(/ +/).map(RegExp.escape).join(' +');
   const lines = expected.split('\n').map((line) => line.trim().split('...').map(quote).join('.*'));
   return new RegExp(lines.filter((line) => line && line !== '.*').join('[^]*?'));
 }

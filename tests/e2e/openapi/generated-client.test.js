@@ -6,15 +6,15 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
+import { createClient } from '@hey-api/openapi-ts';
+
 import { correction, hire, payment } from '../staff/desk.js';
 import { ROOT, startCluster } from '../support/cluster.js';
 import { run, waitFor } from '../support/util.js';
 
 const MODULES = join(ROOT, 'tests/node_modules');
-const skip = process.versions.node.localeCompare('20.19', 'en', { numeric: true }) < 0 && 'the generator needs Node.js 20.19';
 
 async function generate(cluster) {
-  const { createClient } = await import('@hey-api/openapi-ts');
   symlinkSync(MODULES, cluster.path('node_modules'));
   await createClient({
     input: cluster.write('openapi.yaml', await cluster.ok(null, 'GET', '/openapi.yaml')),
@@ -28,7 +28,7 @@ async function generate(cluster) {
   return createRequire(import.meta.url)(cluster.path('sdk/index.js'));
 }
 
-test('a generated client that validates serves a player', { skip }, async (t) => {
+test('a generated client that validates serves a player', async (t) => {
   const cluster = await startCluster({ nodes: 1, config: { request_timeout: '30s' } });
   t.after(() => cluster.stop());
   const sdk = await generate(cluster);
