@@ -4,10 +4,12 @@ import { randomBytes } from 'node:crypto';
 import { getEventListeners, once } from 'node:events';
 import { copyFileSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { createSecureServer } from 'node:http2';
 import https from 'node:https';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, test } from 'node:test';
+import { getCACertificates, setDefaultCACertificates } from 'node:tls';
 
 import { makeCertificate } from '../events/publisher.js';
 import { ROOT, startCluster } from '../support/cluster.js';
@@ -248,6 +250,23 @@ test('a failed TLS handshake has sent nothing, and ends a call once no node is t
   const plain = (await serve(t, () => {})).replace('http', 'https');
   const endpoints = [plain, await serve(t, problem(404, 'unknown_player'))];
   await assert.rejects(client('provider', { endpoints }).post('/v1/bets', bet('b6', 'ann')), ProblemError);
+});
+
+test('a retry leaves a silent connection, although the load balancer offers HTTP/2', async (t) => {
+  const [cert, key] = Object.values(await makeCertificate(cluster, 'balancer', 'IP:127.0.0.1')).map((file) => readFileSync(file, 'utf8'));
+  const trusted = getCACertificates();
+  setDefaultCACertificates([cert]);
+  t.after(() => setDefaultCACertificates(trusted));
+  let silentPort;
+  const server = createSecureServer({ cert, key, allowHTTP1: true }, ({ socket }, response) => {
+    silentPort ??= socket.remotePort;
+    if (socket.remotePort !== silentPort) response.end('{}');
+  });
+  server.on('secureConnection', (socket) => t.after(() => socket.destroy()));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const provider = client('provider', { endpoints: `https://127.0.0.1:${server.address().port}`, attemptMs: 500, deadlineMs: 30_000 });
+  assert.deepEqual(await provider.post('/v1/bets', bet('b10', 'ann')), {});
 });
 
 test('many calls under one signal cause no warning, and leave no listener', async (t) => {

@@ -49,6 +49,23 @@ function allowListeners(signal: AbortSignal): void {
   }
 }
 
+/** Where Node.js and the package undici keep the dispatcher of `fetch`, with the program's proxy settings. */
+const GLOBAL_DISPATCHER = Symbol.for('undici.globalDispatcher.2');
+
+/**
+ * An aborted request closes its connection only in HTTP/1.1. In HTTP/2, which `fetch` would negotiate
+ * with a load balancer, every retry would use the same dead connection.
+ */
+function fetchHttp1(url: string, init: RequestInit): Promise<Response> {
+  const headers = new Headers(init.headers); // loads undici, which sets the dispatcher
+  const shared = Reflect.get(globalThis, GLOBAL_DISPATCHER) as RequestInit['dispatcher'];
+  const dispatcher = shared?.compose((dispatch) => (options, handler) => {
+    const http1 = { ...options, allowH2: false };
+    return dispatch(http1, handler);
+  });
+  return fetch(url, { ...init, headers, dispatcher });
+}
+
 function lostConnection(error: Error): Failure {
   const cause = error.cause as (NodeJS.ErrnoException & Partial<AggregateError>) | undefined;
   // A name with several addresses fails with an error for each.
@@ -89,7 +106,7 @@ function originOf(endpoint: string): string {
 
 async function leads(endpoint: string): Promise<boolean> {
   const init = { redirect: 'manual', signal: AbortSignal.timeout(LEADER_PROBE_MS) } as const;
-  const response = await fetch(`${endpoint}/readyz?leader=true`, init);
+  const response = await fetchHttp1(`${endpoint}/readyz?leader=true`, init);
   await response.arrayBuffer();
   return response.ok;
 }
@@ -200,7 +217,7 @@ export class Transport {
         'Florin-Timeout-Ms': String(Math.min(30_000, Math.ceil(limitMs * 0.8))),
       };
       const init = { method, headers, body: bytes, signal: controller.signal };
-      const response = await fetch(endpoint + target, { ...init, redirect: 'manual' });
+      const response = await fetchHttp1(endpoint + target, { ...init, redirect: 'manual' });
       attempt.status = response.status;
       if (response.ok && isWrite(call)) this.#seekLeader(response);
       outcome = response.ok ? { result: await call.read(response) } : await refusal(response);
