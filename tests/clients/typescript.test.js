@@ -24,11 +24,11 @@ await cluster.ok('provider', 'POST', '/v1/bets', { id: 'b1', player: 'ann', curr
 test("Orval's Zod schemas keep a report's columns and an event's data", async () => {
   await must(cluster.dir, [join(MODULES, '.bin/orval'), '--input', 'openapi.yaml', '--output', 'orval.ts', '--client', 'zod']);
   await must(cluster.dir, [...TSC, 'orval.ts']);
-  const { getReportResponse, listEventsResponse } = await import(cluster.path('orval.js'));
+  const { GetReportResponse, ListEventsResponse } = await import(cluster.path('orval.js'));
   const report = await waitFor('the report', () => cluster.ok('platform', 'GET', '/v1/reports/ggr'));
-  assert.equal(getReportResponse.parse(report).rows[0].ggr, '10.00000');
+  assert.equal(GetReportResponse.parse(report).rows[0].ggr, '10.00000');
   const events = await cluster.ok('platform', 'GET', '/v1/events');
-  assert.equal(listEventsResponse.parse(events).events[0].data.player, 'ann');
+  assert.equal(ListEventsResponse.parse(events).events[0].data.player, 'ann');
 });
 
 test("swagger-typescript-api's client places a bet", async () => {
