@@ -11,6 +11,7 @@
  * enum site_refusal is explained. */
 #include "cluster-config/site/explain.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <unistd.h>
 
@@ -175,6 +176,29 @@ void explain_plan(const struct run *run)
     json_decref(names);
 }
 
+/* The recovery goes on even if the lead's output cannot be read. */
+static void repeat_lead(const struct remote *lead)
+{
+    const int fd = dup(lead->output);
+    FILE *said = fd < 0 ? NULL : fdopen(fd, "r");
+    char line[512];
+
+    if (said == NULL) {
+        printf("%s: cannot read what it has appended: %s\n", lead->name, strerror(errno));
+        if (fd >= 0) {
+            close(fd);
+        }
+        return;
+    }
+    rewind(said);
+    while (fgets(line, sizeof line, said) != NULL) {
+        if (strncmp(line, "The ", 4) == 0) {
+            printf("%s: the %s", lead->name, line + 4);
+        }
+    }
+    fclose(said);
+}
+
 void explain_leads(const struct run *run)
 {
     for (unsigned s = 0; s < run->survey.site.n_shards; s++) {
@@ -182,17 +206,7 @@ void explain_leads(const struct run *run)
 
         each_node(n, m->step == STEP_LEAD ? m->nodes : 0)
         {
-            const struct remote *lead = run->survey.shards[s].hosts[n];
-            FILE *said = fdopen(dup(lead->output), "r");
-            char line[512];
-
-            rewind(said);
-            while (fgets(line, sizeof line, said) != NULL) {
-                if (strncmp(line, "The ", 4) == 0) {
-                    printf("%s: the %s", lead->name, line + 4);
-                }
-            }
-            fclose(said);
+            repeat_lead(run->survey.shards[s].hosts[n]);
         }
         each_node(n, m->step == STEP_LEAD ? m->unsaved : 0)
         {
