@@ -23,17 +23,18 @@
  * base backup has at most this many ledger entries, which is about a gigabyte. */
 enum { LISTING_REPLAY_SEQ_MAX = 4000000 };
 
-static int explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
-                           struct fault *fault)
+static void explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
+                            struct fault *fault)
 {
     char time[ARCHIVE_TIME_BYTES];
 
     if (bases->n == 0) {
-        return fault_set(fault, "%s has no base backup%s", t->shard_dir,
-                         t->history != NULL ? " in that history" : "");
+        fault_set(fault, "%s has no base backup%s", t->shard_dir,
+                  t->history != NULL ? " in that history" : "");
+        return;
     }
-    return fault_set(fault, "the first point that can be restored is --to-seq %" PRIu64 ", at %s",
-                     bases->files[0].seq, archive_time(bases->files[0].clock_ms, time));
+    fault_set(fault, "the first point that can be restored is --to-seq %" PRIu64 ", at %s",
+              bases->files[0].seq, archive_time(bases->files[0].clock_ms, time));
 }
 
 /* Opens `base`, or else the newest earlier base backup of the same history that can be opened. Such
@@ -354,9 +355,11 @@ static int replay_from(struct replay *r, const struct archive_target *t,
                        const struct archive_bases *bases, const struct archive_file *base,
                        struct fault *fault)
 {
-    int rc = base == NULL ? explain_no_base(t, bases, fault) : open_base(r, t, bases, base, fault);
+    int rc = -1;
 
-    if (rc == 0) {
+    if (base == NULL) {
+        explain_no_base(t, bases, fault);
+    } else if (open_base(r, t, bases, base, fault) == 0) {
         r->idle_until_target = may_be_idle(r, bases);
         rc = replay_run(r, fault);
     }

@@ -43,9 +43,8 @@ static int read_config(const char *path, struct bytes *text, struct fault *fault
         fault_set(fault, "cannot read %s: %s", path, strerror(errno));
         return -1;
     }
-    for (size_t n;
-         text->len <= CONFIG_BYTES_MAX && (n = fread(block, 1, sizeof block, file)) > 0;) {
-        bytes_append(text, block, n);
+    while (text->len <= CONFIG_BYTES_MAX && !feof(file) && !ferror(file)) {
+        bytes_append(text, block, fread(block, 1, sizeof block, file));
     }
     const bool is_whole = feof(file) != 0;
 

@@ -168,16 +168,18 @@ int main(int argc, char **argv)
     bool full = only == NULL && trials >= FULL_RUN_TRIALS;
 
     for (unsigned i = 0; laws[i] != NULL; i++) {
+        bool is_chosen = false;
+
         for (const struct property *p = laws[i]->properties; p->name != NULL; p++) {
             if (only == NULL || strcmp(only, p->name) == 0) {
+                is_chosen = true;
                 properties++;
                 failures += !check(laws[i], p, plan, trials, &tally);
             }
         }
         /* A law of one property is checked in full by naming that property. */
         const bool is_whole =
-            full || (trials >= FULL_RUN_TRIALS && laws[i]->properties[1].name == NULL &&
-                     strcmp(only, laws[i]->properties[0].name) == 0);
+            full || (trials >= FULL_RUN_TRIALS && is_chosen && laws[i]->properties[1].name == NULL);
 
         failures += is_whole && !can_fail(laws[i], plan, trials);
     }

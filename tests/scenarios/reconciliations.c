@@ -24,6 +24,9 @@ bool run_save_step(struct run *r, struct words *w, struct command *c)
     crypto_generichash(step.request, HASH_BYTES, (const uint8_t *)w->word[2], strlen(w->word[2]),
                        NULL, 0);
     crypto_generichash(step.content, HASH_BYTES, all.base, all.len, NULL, 0);
+    if (is_part && all.base == NULL) {
+        return run_fail(r, "a staged part needs differences");
+    }
     if (is_part) {
         size_t before = strtoul(w->word[4], NULL, 10) - 1, last = strtoul(w->word[5], NULL, 10);
 

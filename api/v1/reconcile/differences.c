@@ -99,7 +99,7 @@ static int convert(struct conversion *c, FILE *book)
     char names[XLSX_COLUMNS_MAX][32];
     struct csv_row header;
 
-    if (c->reader == NULL || csv_reader_next(c->reader, &header, &c->fault) != 1) {
+    if (csv_reader_next(c->reader, &header, &c->fault) != 1) {
         return -1;
     }
     c->table = (struct xlsx_table){.name = "differences",
@@ -125,7 +125,7 @@ static FILE *make_workbook(struct exchange *x, FILE *csv)
     FILE *book = csv != NULL ? scratch_open(&c.fault) : NULL;
 
     c.reader = book != NULL ? csv_reader_open(csv, "UTF-8", ',', &c.fault) : NULL;
-    if (convert(&c, book) != 0 || fseeko(book, 0, SEEK_END) != 0) {
+    if (c.reader == NULL || convert(&c, book) != 0 || fseeko(book, 0, SEEK_END) != 0) {
         problem_set(&x->problem, PROBLEM_UNAVAILABLE, "%s", c.fault.text);
         close_file(book);
         book = NULL;

@@ -30,7 +30,8 @@ static int put_text(json_t *dialect, const char *member, struct slice text, cons
 
 static int put_file(json_t *dialect, const char *member, const char *path)
 {
-    FILE *file = strcmp(path, "-") == 0 ? stdin : fopen(path, "rbe");
+    const bool is_stdin = strcmp(path, "-") == 0;
+    FILE *file = is_stdin ? stdin : fopen(path, "rbe");
     char text[DIALECT_KEY_MAX + 1];
     size_t len = file == NULL ? 0 : fread(text, 1, sizeof text, file);
     int rc;
@@ -42,7 +43,7 @@ static int put_file(json_t *dialect, const char *member, const char *path)
     } else {
         rc = put_text(dialect, member, value_content((struct slice){text, len}), path);
     }
-    if (file != NULL && file != stdin) {
+    if (file != NULL && !is_stdin) {
         fclose(file);
     }
     sodium_memzero(text, sizeof text);

@@ -96,6 +96,7 @@ static int saved_next(struct saved *s)
 
     tree_release(&s->entry);
     do {
+        /* NOLINTNEXTLINE(clang-analyzer-unix.Malloc): getline reuses the line */
         len = getline(&s->line, &s->room, s->file);
         s->n_lines++;
     } while (len > 0 && strspn(s->line, " \t\r\n") == (size_t)len);
@@ -215,7 +216,7 @@ static int compare(struct ctl *ctl, char **args, int n_args)
     }
     ledger_effects_release(&effects);
     tree_release(&told.entry);
-    free(told.line);
+    free(told.line); /* NOLINT(clang-analyzer-unix.Malloc): it loses track of getline's buffer */
     fclose(told.file);
     return rc;
 }

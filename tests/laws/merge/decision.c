@@ -241,7 +241,8 @@ void merged_decision(struct trial *t)
     if (sometimes(t, s.results[ADOPTION_DIFFERS] == 1U + (r->before[2] != NULL),
                   "staff decide a difference")) {
         /* A third copy would adopt two distinct payments without a difference. */
-        const bool is_distinct = r->decided == 7 && strstr(r->before[0], BOOKED) != NULL;
+        const bool is_distinct =
+            r->decided == 7 && r->before[0] != NULL && strstr(r->before[0], BOOKED) != NULL;
 
         if (one_in(t, 3) && !is_distinct &&
             (r->decided != 0 || strstr(r->stray, "freespin") != NULL)) {

@@ -1,6 +1,11 @@
-/* A private key whose algorithm is not that of the test certificates. Include it after cmocka.h. */
+/* A private key whose algorithm is not that of the test certificates. */
 #ifndef FLORIN_TESTS_OTHER_KEY_H
 #define FLORIN_TESTS_OTHER_KEY_H
+
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <cmocka.h>
 
 #include <openssl/evp.h>
 #include <openssl/pem.h>
