@@ -40,20 +40,39 @@ matching() { grep -E "$1" <<<"$files" || true; }
 files=$(matching '\.([ch]|sh|bash|m?[jt]s|py)$|^cluster-config/deploy/ansible/.*\.yml$')
 [ "${1:-}" != --list ] || exec echo "$files"
 
+c_flags=(-xc -std=gnu23 -I. --embed-dir="${BUILD:-build}/api/console" -DFLORIN_VERSION='"lint"')
+# The analyzer does not know C23's va_start, and would take every va_list for uninitialized.
+c_flags+=('-D__builtin_c23_va_start(list,...)=__builtin_va_start(list,0)')
+
+# One run for all sources, without the system's headers: a run for each takes half a minute in all.
+included_files() {
+    matching '\.c$' | sed 's/.*/#include "&"/' | clang-22 "${c_flags[@]}" -w -nostdinc -MM -MG - | tr ' ' '\n'
+}
+
 lone_headers() { # those that no checked source includes, even through another header
-    matching '\.h$' | grep -vxFf <(matching '\.c$' | xargs -r clang-22 -std=gnu23 -MM -MG -I. --embed-dir="${BUILD:-build}/api/console" | tr ' ' '\n') || true
+    matching '\.h$' | grep -vxFf <(included_files) || true
 }
 
 # Other headers are checked through the files that include them. max-nodes bounds the analyzer's
-# search in each function, which keeps the whole run to a few minutes.
-lint_c() {
+# search in each function, which keeps the whole run to a few minutes. With ModelPOSIX, it would
+# report a descriptor of -1 even where the code handles the EBADF that follows.
+clang_tidy() { # OPTION...; reads the files' names
     local headers glib
     read -ra glib < <(pkg-config --cflags glib-2.0)
     headers=$(matching '\.h$' | paste -sd'|')
-    { matching '\.c$' && lone_headers; } | xargs -r -P "${JOBS:-$(nproc)}" -I{} clang-tidy-22 --quiet \
+    xargs -r -P "${JOBS:-$(nproc)}" -I{} clang-tidy-22 --quiet "$@" \
         --config-file=cluster-config/tools/clang-tidy.yaml --header-filter="(${headers:-^})\$" {} \
-        -- -xc -std=gnu23 -I. --embed-dir="${BUILD:-build}/api/console" "${glib[@]/#-I/-isystem}" \
-        -DFLORIN_VERSION='"lint"' -fno-caret-diagnostics -Xclang -analyzer-config -Xclang max-nodes=15000
+        -- "${c_flags[@]}" "${glib[@]/#-I/-isystem}" -fno-caret-diagnostics \
+        -Xclang -analyzer-config -Xclang max-nodes=15000,unix.StdCLibraryFunctions:ModelPOSIX=false
+}
+
+# The check of streams does not know that a failed assertion of cmocka ends the test.
+lint_c() {
+    local units status=0
+    units=$(matching '\.c$' && lone_headers)
+    sed '/^tests\//d' <<<"$units" | clang_tidy || status=1
+    sed '/^tests\//!d' <<<"$units" | clang_tidy --checks=-clang-analyzer-unix.Stream || status=1
+    return $status
 }
 
 check_types() {

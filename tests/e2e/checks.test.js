@@ -63,6 +63,16 @@ test('lint rejects a null dereference and an unquoted variable', async () => {
   assert.match(stdout, /NullDereference.*SC2086.*FAILED: clang-tidy shellcheck/s);
 });
 
+test('lint follows a va_list of C23, and rejects a stream that may not have opened', async () => {
+  const variadic = (name, end) =>
+    plant(name, `#include <stdarg.h>\nint f(int n, ...) { va_list a; va_start(a); n += va_arg(a, int); ${end} return n; }\n`);
+  const stream = plant('stream.c', '#include <stdio.h>\nvoid f(void) { fclose(tmpfile()); }\n');
+  const { stdout } = await tool('lint.sh', variadic('ended.c', 'va_end(a);'), variadic('leaked.c', ''), stream);
+  assert.doesNotMatch(stdout, /ended\.c/);
+  assert.match(stdout, /leaked\.c.*security\.VAList/);
+  assert.match(stdout, /stream\.c.*unix\.Stream/);
+});
+
 test('lint covers new files and exempts released files that have moved', async (t) => {
   if (process.env.GIT_HISTORY === 'no') {
     console.log('skipped: the list of files to lint needs the git history');
