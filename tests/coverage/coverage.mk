@@ -10,6 +10,7 @@ COVERED_E2E := $(patsubst %,tests/e2e/%.test.js,back-office money replicas archi
     shards/money/missing-wins shards/money/withdrawals)
 
 coverage: ## measure coverage (as root: installs gcovr); ADD='e2e ONLY=sso' adds a suite to the last run
+	$(if $(findstring clang,$(CC)),$(error make coverage needs GCC 16))
 	@cluster-config/tools/deps.sh run test jepsen coverage
 	@$(MAKE) $(COVERED) -j$(JOBS) coverage-programs
 	@$(if $(ADD),,find $(COVERAGE) -name '*.gcda' -delete)

@@ -14,8 +14,8 @@ find "$build" -name '*.gcno' -printf '%P\n' | while read -r notes; do
 done
 
 # Threads update the counters without a lock. gcovr leaves out a count that has become negative.
-gcovr --gcov-ignore-parse-errors -j "${JOBS:-1}" --root . --json "$build/coverage.json" \
-    "${folders[@]/#/$build/}" 2>"$build/gcovr.log" || {
+gcovr --gcov-executable "$PWD/tests/coverage/gcov.sh" --gcov-ignore-parse-errors -j "${JOBS:-1}" \
+    --root . --json "$build/coverage.json" "${folders[@]/#/$build/}" 2>"$build/gcovr.log" || {
     tail "$build/gcovr.log" >&2
     exit 1
 }
