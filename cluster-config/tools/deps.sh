@@ -35,7 +35,8 @@ wanted=()
 want_group() {
     case $1 in
     run)
-        wanted+=("$("$(dirname "$0")/compiler.sh")" libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
+        [ "$("$(dirname "$0")/compiler.sh")" = gcc ] || wanted+=(clang-22 libclang-rt-22-dev)
+        wanted+=(libc6-dev make libuv1-dev liblmdb-dev libcivetweb-dev libjansson-dev libyajl-dev
             libssl-dev libsodium-dev libisal-dev libcurl4-openssl-dev libsystemd-dev curl
             libsqlite3-dev libcsv-dev libxlsxwriter-dev libpq-dev libjs-chart.js tzdata python3-openpyxl
             libglib2.0-dev pkgconf libzstd-dev age libjose-dev librabbitmq-dev)
@@ -46,7 +47,7 @@ want_group() {
     test)
         want_group check
         # systemd for systemd-analyze; ccache shortens rebuilds.
-        wanted+=(valgrind clang-22 clang-format-22 clang-tidy-22 libclang-rt-22-dev shellcheck systemd git jq
+        wanted+=(valgrind clang-22 clang-format-22 clang-tidy-22 shellcheck systemd git jq
             ccache postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
             pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site

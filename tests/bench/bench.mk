@@ -31,10 +31,10 @@ bench-size: $(BINARIES) $(BUILD)/tests/bench/bench_size ## compare the cost of a
 count: count-apply count-node ## compare a bet's instructions, in apply and in a whole node, with the baselines
 
 count-apply: $(BUILD)/tests/bench/bench_apply
-	@tests/bench/count.sh apply $(BUILD)
+	@CC="$(CC)" tests/bench/count.sh apply $(BUILD)
 
 count-node: $(BINARIES)
-	@tests/bench/count.sh node $(BUILD)
+	@CC="$(CC)" tests/bench/count.sh node $(BUILD)
 
 count-renew: $(BINARIES) $(BUILD)/tests/bench/bench_apply ## save the current instruction counts as the baselines
-	@for part in apply node; do tests/bench/count.sh $$part $(BUILD) --renew || exit; done
+	@for part in apply node; do CC="$(CC)" tests/bench/count.sh $$part $(BUILD) --renew || exit; done

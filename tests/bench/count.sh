@@ -27,7 +27,8 @@ package() { # the version of an installed package, without Debian's part
     dpkg-query -W -f='${Version}' "$1" 2>/dev/null | sed 's/[-+~].*//' || true
 }
 avx2=$(grep -qw avx2 /proc/cpuinfo && echo avx2 || echo plain)
-key="$(uname -m)-$avx2 gcc-$(gcc -dumpfullversion) libc-$(package libc6) sodium-$(package libsodium23) lmdb-$(package liblmdb0)"
+read -ra compiler <<<"${CC:-gcc}"
+key="$(uname -m)-$avx2 ${compiler[0]##*/}-$("${compiler[@]}" -dumpfullversion -dumpversion) libc-$(package libc6) sodium-$(package libsodium23) lmdb-$(package liblmdb0)"
 
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

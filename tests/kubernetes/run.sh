@@ -20,7 +20,7 @@ fi
 
 build=$(realpath "$1")
 debian=$build/kubernetes/debian
-libraries=$debian/usr/lib/$(gcc -print-multiarch)
+libraries=$debian/usr/lib/$(uname -m)-linux-gnu
 export PATH=$build:$build/kubernetes/conda/bin:$debian/usr/bin:$debian/usr/sbin:/usr/sbin:/sbin:$PATH
 export LD_LIBRARY_PATH=$libraries XTABLES_LIBDIR=$libraries/xtables
 export PREVIOUS=$build/kubernetes/previous # the programs and the chart of the previous release

@@ -40,7 +40,9 @@ piece laws-mutants 60m '' "${make[@]}" laws-mutants
 piece jepsen-nodes 40m 'root namespaces loop_devices' "${make[@]}" jepsen NODES=5 TIME=600 "OUT=$results/jepsen-nodes"
 piece jepsen-shards 40m 'root namespaces loop_devices' "${make[@]}" jepsen SHARDS=2 TIME=600 "OUT=$results/jepsen-shards"
 # The package is built with link-time optimization, and the other suites are not.
-piece lto-replay 30m '' "${parallel[@]}" replay LTO=1
+piece lto-replay/default 30m '' "${parallel[@]}" replay LTO=1
+# A Debian without GCC 16, such as the container's, builds it with Clang.
+piece lto-replay/clang 30m clang "${parallel[@]}" replay LTO=1 CC=clang-22 BUILD=build/clang-lto
 piece lto-jepsen 40m 'root namespaces loop_devices' "${make[@]}" jepsen LTO=1 TIME=600 "OUT=$results/lto-jepsen"
 piece soak 90m '' "${parallel[@]}" soak TIME=1800
 piece failover-test 60m '' "${parallel[@]}" failover-test

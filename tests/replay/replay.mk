@@ -20,5 +20,5 @@ replay-faults: $(REPLAY) ## fail the store reads of those logs in turn: ONE_IN=n
 
 replay-record: ## save command logs from the commit of RELEASE=
 	$(if $(COMMIT_$(RELEASE)),,$(error set RELEASE to one of: $(RELEASES)))
-	@JOBS=$(JOBS) tests/replay/record/record.sh $(COMMIT_$(RELEASE)) $(BUILD)/record-$(RELEASE) \
+	@CC="$(CC)" JOBS=$(JOBS) tests/replay/record/record.sh $(COMMIT_$(RELEASE)) $(BUILD)/record-$(RELEASE) \
 	    tests/replay/logs/$(RELEASE)

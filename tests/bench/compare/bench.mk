@@ -5,7 +5,7 @@ BUILD_BASE = set -e; commit=$$(git rev-parse --quiet --verify '$(BASE)^{commit}'
     { echo 'BASE=$(BASE) is not a commit: choose one from git log' >&2; exit 1; }; \
     base=$(BUILD)/compare/$$commit; \
     mkdir -p $$base; git archive $$commit | tar -x -C $$base; \
-    env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build build/florind build/florinctl >/dev/null;
+    env -u MAKEFLAGS make -s -C $$base -j$(JOBS) BUILD=build CC="$(CC)" WERROR= build/florind build/florinctl >/dev/null;
 
 bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http $(BUILD)/tests/bench/bench_ledger ## compare with another commit: BASE=REV PAIRS=5 SECONDS=5 LOAD=batches N=players LEDGER_PAIRS=3 T=entries
 	$(if $(BASE),,$(error name the commit to compare with, such as BASE=1e3017b))

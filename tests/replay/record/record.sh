@@ -13,7 +13,7 @@ cd "$tree"
 record() { # PROGRAM ARGUMENT...
     [ ! -e "$output/$1.zst" ] || return 0
     env -u MAKEFLAGS make -s -j"${JOBS:-2}" -f Makefile -f tests/replay/record/recorder.make \
-        DEV=1 BUILD=build SANITIZE= DEFINES= "build/record-$1" >/dev/null
+        DEV=1 WERROR= BUILD=build SANITIZE= DEFINES= "build/record-$1" >/dev/null
     REPLAY_OUTPUT=$1.log "build/record-$1" "${@:2}" 2>&1 | tail -n 1
     zstd -q -f -19 --long=27 "$1.log" -o "$output/$1.zst"
 }
