@@ -1,23 +1,23 @@
 // The CPU time that a scrape and a request with a wrong key cost one node: node cost.js PROVIDERS
 import { randomUUID } from 'node:crypto';
-import { readdirSync, readFileSync } from 'node:fs';
 
 import { startCluster } from '../../e2e/support/cluster.js';
 import { show, spread } from '../reports/support.js';
+import { cpuMsBetween, threadsOf } from '../support/threads.js';
 
 const PROVIDERS = Number(process.argv[2]);
 const [PLAYERS, RUNS] = [50, 3];
 const cluster = await startCluster({ nodes: 1, config: { log_level: 'warn' } });
 const [node] = cluster.nodes;
 
-/** Microseconds of CPU for each call, in the given threads. */
-async function cost(threads, calls, call) {
-  const used = () => threads.reduce((sum, id) => sum + parseInt(readFileSync(`/proc/${node.process.pid}/task/${id}/schedstat`, 'utf8')), 0);
+/** Microseconds of CPU for each call, in the chosen threads. */
+async function cost(isChosen, calls, call) {
+  const threads = () => threadsOf(node.process.pid).filter(isChosen);
   const runs = [];
   for (let run = 0; run < RUNS; run++) {
-    const before = used();
+    const before = threads();
     for (let i = 0; i < calls; i++) await call();
-    runs.push((used() - before) / 1000 / calls);
+    runs.push(cpuMsBetween(before, threads()) * 1000 / calls);
   }
   return spread(runs, 'us');
 }
@@ -30,8 +30,8 @@ try {
     const key = await cluster.addKey(`studio-${i}`, 'provider');
     await cluster.ok(key, 'POST', '/v1/batches', { transactions: [...items('bet'), ...items('win'), { ...items('bet')[0], player: 'nobody' }] });
   }
-  show(`a scrape with ${PROVIDERS} providers`, await cost(readdirSync(`/proc/${node.process.pid}/task`), 200, () => node.request(null, 'GET', '/metrics')));
-  const mainLoop = [node.process.pid];
+  show(`a scrape with ${PROVIDERS} providers`, await cost(() => true, 200, () => node.request(null, 'GET', '/metrics')));
+  const mainLoop = ({ id }) => id === node.process.pid;
   const bet = (key) => node.request(key, 'POST', '/v1/bets', {});
   show('main loop: a wrong secret', await cost(mainLoop, 3000, () => bet(`${cluster.keys.provider.split('.')[0]}.wrong`)));
   show('main loop: an unknown key id', await cost(mainLoop, 3000, () => bet(`${randomUUID()}.wrong`)));

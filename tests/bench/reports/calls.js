@@ -1,8 +1,8 @@
 // The reads that the console and month end make, and what each costs a node.
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
 
 import { waitFor } from '../../e2e/support/util.js';
+import { cpuMsBetween, threadsOf } from '../support/threads.js';
 import { BRANDS, PROVIDERS, SILENT, TZ } from './casino.js';
 
 const CALL_BUDGET_MS = 1500;
@@ -137,23 +137,8 @@ export function callsOf(today, entry) {
   ];
 }
 
-/** CPU nanoseconds by thread. Unlike the process's total, they are exact, but idle threads end.
- * The scrubber is left out: it checks the store after a start, whatever is asked. */
-function threadTimes(node) {
-  const tasks = `/proc/${node.process.pid}/task`;
-  return new Map(readdirSync(tasks).flatMap((task) => {
-    try {
-      if (readFileSync(`${tasks}/${task}/comm`, 'utf8') === 'scrub\n') return [];
-      return [[task, parseInt(readFileSync(`${tasks}/${task}/schedstat`, 'utf8'))]];
-    } catch (error) {
-      if (error.code === 'ENOENT' || error.code === 'ESRCH') return [];
-      throw error;
-    }
-  }));
-}
-
-const cpuMsSince = (node, before) =>
-  [...threadTimes(node)].reduce((sum, [task, ns]) => sum + ns - (before.get(task) ?? 0), 0) / 1e6;
+/** The scrubber is left out: it checks the store after a start, whatever is asked. */
+const threadTimes = (node) => threadsOf(node.process.pid).filter(({ name }) => name !== 'scrub');
 
 async function counters(node) {
   const { text } = await node.request(null, 'GET', '/metrics');
@@ -201,7 +186,7 @@ export async function measureCalls(casinos, runs) {
       for (const { node, calls, costs } of sides) {
         const began = threadTimes(node);
         await calls.get(name)();
-        const ms = cpuMsSince(node, began);
+        const ms = cpuMsBetween(began, threadTimes(node));
         costs.get(name).ms = Math.min(costs.get(name).ms, ms);
         spentMs += ms;
       }

@@ -3,11 +3,12 @@
 // A balance has a row on every day. `players` is read in the report's order; `liability` by segment
 // is not, so all of its rows must be sorted.
 import assert from 'node:assert/strict';
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 
 import { getReport } from '../../e2e/reports/support.js';
 import { DAY_S, fakeClock } from '../../e2e/support/clock.js';
 import { createCluster } from '../../e2e/support/cluster.js';
+import { cpuMsBetween, threadsOf } from '../support/threads.js';
 import { median, show, spread } from './support.js';
 
 const PLAYERS = 2000;
@@ -15,10 +16,6 @@ const DAYS = Math.ceil(Number(process.argv[2]) / PLAYERS);
 const RUNS = 3;
 
 const daysAgo = (days) => new Date(Date.now() - days * DAY_S * 1000).toISOString().slice(0, 10);
-const proc = (node, file) => readFileSync(`/proc/${node.process.pid}/${file}`, 'utf8');
-const cpuMs = (node) =>
-  readdirSync(`/proc/${node.process.pid}/task`).reduce(
-    (sum, task) => sum + parseInt(proc(node, `task/${task}/schedstat`)) / 1e6, 0);
 
 /** Each size gets a new process, for the peak of its first download. Returns the mean CPU time. */
 async function measure(cluster, name, days, repeats) {
@@ -28,16 +25,16 @@ async function measure(cluster, name, days, repeats) {
   await getReport(node, 'ggr');
   const query = `format=csv&group_by=day,segment&from=${daysAgo(days)}&to=${daysAgo(1)}`;
   const headers = { authorization: `Bearer ${cluster.keys.auditor}` };
-  const before = cpuMs(node);
+  const before = threadsOf(node.process.pid);
   let [lines, mib] = [0];
   for (let i = 0; i < repeats; i++) {
     for await (const piece of (await fetch(`${node.url}/v1/reports/${name}?${query}`, { headers })).body) {
       for (let at = piece.indexOf(10); at >= 0; at = piece.indexOf(10, at + 1)) lines++;
     }
-    mib ??= proc(node, 'status').match(/VmHWM:\s*(\d+)/)[1] / 1024;
+    mib ??= readFileSync(`/proc/${node.process.pid}/status`, 'utf8').match(/VmHWM:\s*(\d+)/)[1] / 1024;
   }
   assert.equal(lines, repeats * (PLAYERS * days + 1));
-  return { ms: (cpuMs(node) - before) / repeats, mib };
+  return { ms: cpuMsBetween(before, threadsOf(node.process.pid)) / repeats, mib };
 }
 
 const cluster = await createCluster({ nodes: 1 });

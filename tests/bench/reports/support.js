@@ -1,7 +1,8 @@
 // Set-up and measurement shared by the report benchmarks.
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 
 import { run } from '../../e2e/support/util.js';
+import { threadsOf } from '../support/threads.js';
 
 export function median(values) {
   const sorted = [...values].sort((a, b) => a - b);
@@ -31,14 +32,9 @@ export async function timed(work) {
 
 /** CPU seconds of a node, in steps of 10 ms, or exactly of its thread with that name. */
 export function cpuSeconds(node, thread) {
-  const root = `/proc/${node.process.pid}`;
-  const read = (path) => readFileSync(`${path}/stat`, 'utf8');
-  const named = (task) => read(`${root}/task/${task}`).includes(`(${thread})`);
-  if (thread) {
-    const task = readdirSync(`${root}/task`).find(named);
-    return parseInt(readFileSync(`${root}/task/${task}/schedstat`, 'utf8')) / 1e9;
-  }
-  const [user, system] = read(root).split(') ')[1].split(' ').slice(11);
+  const { pid } = node.process;
+  if (thread) return threadsOf(pid).find(({ name }) => name === thread).ns / 1e9;
+  const [user, system] = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1].split(' ').slice(11);
   return (Number(user) + Number(system)) / 100;
 }
 
