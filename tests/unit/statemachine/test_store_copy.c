@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "statemachine/store/lmdb/store_lmdb.h"
+#include "tests/unit/support/checked_pread.h"
 #include "tests/unit/support/ledger_fixture.h"
 
 enum { TABLES = 4, KEYS = 1500, COPIES = 12, MAP_BYTES = 256 << 20, FOLD_PAGES = 20 };

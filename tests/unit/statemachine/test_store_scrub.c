@@ -12,6 +12,7 @@
 #include <sys/syscall.h>
 #include <sys/wait.h>
 
+#include "tests/unit/support/checked_pread.h"
 #include "tests/unit/support/old_store.h"
 #include "tests/unit/support/runs_scene.h"
 #include "tests/unit/support/sample.h"
