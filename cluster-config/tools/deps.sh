@@ -47,7 +47,7 @@ want_group() {
     test)
         want_group check
         # systemd for systemd-analyze; ccache shortens rebuilds.
-        wanted+=(valgrind clang-22 clang-format-22 clang-tidy-22 shellcheck systemd git jq
+        wanted+=(valgrind clang-22 clang-format-22 clang-tidy-22 libclang-rt-22-dev shellcheck systemd git jq
             ccache postgresql pgbouncer rclone hledger chromium-headless-shell fonts-inter
             pmccabe flake8 mypy ansible-lint xlsx2csv zstd procps haproxy strace time)
         want_group site

@@ -28,7 +28,8 @@ package() { # the version of an installed package, without Debian's part
 }
 avx2=$(grep -qw avx2 /proc/cpuinfo && echo avx2 || echo plain)
 read -ra compiler <<<"${CC:-gcc}"
-key="$(uname -m)-$avx2 ${compiler[0]##*/}-$("${compiler[@]}" -dumpfullversion -dumpversion) libc-$(package libc6) sodium-$(package libsodium23) lmdb-$(package liblmdb0)"
+family=$([[ ${CC:-} == *clang* ]] && echo clang || echo gcc)
+key="$(uname -m)-$avx2 $family-$("${compiler[@]}" -dumpfullversion -dumpversion) libc-$(package libc6) sodium-$(package libsodium23) lmdb-$(package liblmdb0)"
 
 out=$(mktemp -d)
 trap 'rm -rf "$out"' EXIT

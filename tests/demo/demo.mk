@@ -9,6 +9,6 @@ e2e: $(DEMO)
 demo: up ## play TIME=60 seconds of traffic through the dialects; write a sample statement
 	@$(MAKE) --no-print-directory -s -j$(JOBS) $(DEMO)
 	@run="$${FLORIN_RUN:-run}"; unset FLORIN_KEY; . "$$run/demo.env" && \
-	    if $(MAKE) -s has-node 2>/dev/null; then node tests/demo/studio.js "$$run/studio.log"; \
+	    if $(NODE_IS_RECENT); then node tests/demo/studio.js "$$run/studio.log"; \
 	    else echo "demo: without Node.js 26 there is no provider of free rounds" >&2; fi && \
 	    $(DEMO) "$(or $(TIME),60)" "$$run/hub88-statement.csv"

@@ -30,3 +30,16 @@ test("Clang gets link-time optimization without GCC's own option", async () => {
   assert.match(stdout, /clang-22 .* -flto/);
   assert.doesNotMatch(stdout, /-mstringop-strategy/);
 });
+
+test('a gcc before 16 gives way to Clang 22, and is refused if it is named', async () => {
+  const compiler = (...args) => run('cluster-config/tools/compiler.sh', args, { env });
+  const addGcc = (version) => addProgram('gcc', `exec clang-22 -w -U__clang_major__ -D__GNUC__=${version} "$@"`);
+  addGcc(16);
+  assert.equal((await compiler()).stdout, 'gcc\n');
+  assert.equal((await compiler('gcc')).code, 0);
+  addGcc(15);
+  assert.equal((await compiler()).stdout, 'clang-22\n');
+  const { code, stderr } = await compiler('gcc');
+  assert.equal(code, 1);
+  assert.match(stderr, /needs GCC 16 or Clang 22/);
+});

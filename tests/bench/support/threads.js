@@ -1,4 +1,5 @@
-// The CPU time of a process's threads. It is exact, unlike the process's total, but idle threads end.
+// The CPU time of a process's threads. It is exact, unlike the process's total, but the time of a
+// thread that has ended is lost.
 import { readFileSync, readdirSync } from 'node:fs';
 
 /** @typedef {{ id: number, name: string, ns: number }} Thread */

@@ -1,5 +1,5 @@
-/* For a test that defines its own pread. Where the compiler knows a buffer's size, _FORTIFY_SOURCE
- * calls another function of the C library, which would pass that pread by. */
+/* Sends fortified reads to a test's own pread. Where the compiler knows a buffer's size,
+ * _FORTIFY_SOURCE calls __pread_chk instead, which would bypass the test's function. */
 #ifndef FLORIN_CHECKED_PREAD_H
 #define FLORIN_CHECKED_PREAD_H
 
