@@ -42,4 +42,6 @@ test('a gcc before 16 gives way to Clang 22, and is refused if it is named', asy
   const { code, stderr } = await compiler('gcc');
   assert.equal(code, 1);
   assert.match(stderr, /needs GCC 16 or Clang 22/);
+  assert.equal((await compiler('clang-22')).code, 0);
+  assert.equal((await compiler('clang-22', '-w', '-D__clang_major__=21')).code, 1);
 });
