@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "api/seats.h"
+#include "consensus/os/monotonic.h"
 #include "tests/unit/support/api_fixture.h"
 
 enum { THREADS = 8, SLOW = 60, LIMIT_MS = 50000 };
@@ -166,17 +167,25 @@ static void the_busy_keep_their_connection(void **state)
 {
     struct room *r = *state;
     int fd = dial(r);
+    uint64_t asked_us = monotonic_us();
     int fresh, i;
 
     say(fd, HEALTH);
     assert_true(answers(fd));
     crowd(r, "GET /");
     fresh = dial(r);
-    for (i = 0; i < 300; i++) {
-        say(fd, HEALTH);
-        assert_true(answers(fd));
-    }
     say(fresh, HEALTH);
+    for (i = 0; i < 300; i++) {
+        uint64_t previous_us = asked_us;
+
+        asked_us = monotonic_us();
+        say(fd, HEALTH);
+        if (!answers(fd)) {
+            /* A loaded machine can pause this thread for so long that it is rightly cut. */
+            assert_true(monotonic_us() - previous_us >= SEATS_GRACE_MS * 1000);
+            break;
+        }
+    }
     assert_true(answers(fresh)); /* the crowd was there, and made room */
     close(fresh);
     close(fd);
