@@ -3,9 +3,10 @@
 COVERAGE := $(BUILD)/coverage
 COVERED  := --no-print-directory BUILD=$(COVERAGE) DEV=1 DEFINES=--coverage CCACHE=
 
-# A sample that favours the data directory's tools, which unit tests hardly reach.
+# A sample that favours the data directory's tools and the CSV reader, which unit tests hardly reach.
 COVERED_E2E := $(patsubst %,tests/e2e/%.test.js,back-office money replicas archive/disaster doctor/cluster \
-    dialects/checklist files/reconcile dns reopening/skip restore/cluster restore/site restore/site-shards \
+    dev/clock-ahead dialects/checklist files/ambiguous files/import files/locales files/reconcile \
+    files/statement-forms files/unread-columns dns reopening/skip restore/cluster restore/site restore/site-shards \
     restore/verify-later restore/divergence shards/handover shards/restore \
     shards/money/missing-wins shards/money/withdrawals)
 
