@@ -508,6 +508,7 @@ const struct law law_delivery = {
      PROPERTY_AT(FEATURE_LEVEL_3, merged_history),
      PROPERTY_AT(FEATURE_LEVEL_3, merged_disagreement),
      PROPERTY_AT(FEATURE_LEVEL_3, merged_decision),
+     PROPERTY_AT(FEATURE_LEVEL_3, blocked_undo),
      PROPERTY_AT(FEATURE_LEVEL_3, payout_merged_twice),
      PROPERTY_AT(FEATURE_LEVEL_3, bonus_stake_merged_twice),
      PROPERTY_AT(FEATURE_LEVEL_3, merged_settle),

@@ -29,6 +29,7 @@ void events_across_shards(struct trial *t);
 void merged_history(struct trial *t);
 void merged_disagreement(struct trial *t);
 void merged_decision(struct trial *t);
+void blocked_undo(struct trial *t);
 void payout_merged_twice(struct trial *t);
 void bonus_stake_merged_twice(struct trial *t);
 void merged_settle(struct trial *t);
