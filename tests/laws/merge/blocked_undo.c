@@ -52,8 +52,10 @@ void blocked_undo(struct trial *t)
                send_to(&s, OWNER, expand(t, ROLLBACK)) == VERDICT_DECIDED &&
                    rise(owner, &before, NET) == 0 && blocked_undo_is(&s, "x"),
                "the rollback takes nothing, and the merge's status names the win");
-        if (applies(&s, OWNER,
-                    expand(t, "{win z third ann @ 1|policy provider third shortfall debt}"))) {
+        const struct text remedy =
+            expand(t, "{win z third ann @ 1|policy provider third shortfall debt}");
+
+        if (sometimes(t, applies(&s, OWNER, remedy), "the player can repay, or may owe")) {
             before = books_now(owner);
             expect(t,
                    applies(&s, OWNER, expand(t, ROLLBACK)) &&
