@@ -263,7 +263,7 @@ test('make install gives an ordinary user the program, its man page and the manu
   const prefix = join(box.dir, 'usr/local');
   assert.match(readFileSync(join(prefix, 'share/man/man1/florin-dev.1'), 'utf8'), /advance PERIOD/);
   assert.ok(existsSync(join(prefix, 'share/doc/florin/integrating/try.md')));
-  assert.deepEqual(deadLinks(join(prefix, 'share/doc/florin')), []);
+  assert.deepEqual(deadLinks(box.dir), []);
   const client = join(prefix, 'share/florin/api/clients/typescript');
   symlinkSync(join(ROOT, 'api/clients/typescript/node_modules'), join(client, 'node_modules'));
   assert.equal((await run('node', ['generate.js'], { cwd: client })).code, 0, 'the client has what its build reads');
