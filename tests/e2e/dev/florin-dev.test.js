@@ -251,9 +251,9 @@ test('mistakes get exit code 2 and a remedy', async (t) => {
   assert.deepEqual(readdirSync(box.dir), []);
 });
 
-const deadLinks = (manual) => readdirSync(manual, { recursive: true }).filter((page) => page.endsWith('.md')).flatMap((page) =>
-  [...readFileSync(join(manual, page), 'utf8').matchAll(/\]\(([^)#:]+)[#)]/g)]
-    .filter(([, target]) => !existsSync(join(manual, page, '..', target))).map(([, target]) => `${page}: ${target}`));
+const deadLinks = (root) => readdirSync(root, { recursive: true }).filter((page) => page.endsWith('.md')).flatMap((page) =>
+  [...readFileSync(join(root, page), 'utf8').matchAll(/\]\(([^)#:]+)[#)]/g)]
+    .filter(([, target]) => !existsSync(join(root, page, '..', target))).map(([, target]) => `${page}: ${target}`));
 
 test('make install gives an ordinary user the program, its man page and the manual', async (t) => {
   const box = sandbox(t);
