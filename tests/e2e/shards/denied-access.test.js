@@ -28,6 +28,7 @@ test('a wrong key or role is logged, with the id of a key that exists', async ()
   assert.match(await withKey(`k1.${SECRET}`), /route=\/v1\/keys\/{id} from=127.0.0.1 status=401 code=bad_credentials principal=- key=k1$/);
   assert.match(await withKey(credential), /status=403 code=forbidden principal=kim key=k1$/);
   for (const key of [`${SECRET}.k1`, SECRET, undefined]) assert.match(await withKey(key), /key=-$/);
+  await home.addKey('other', 'platform'); // empties the node's cache of keys
   assert.match(await withKey(undefined, { 'florin-key': 'k1', 'florin-timestamp': '1', 'florin-signature': SECRET }), /key=k1$/);
   await home.ok('operator', 'PATCH', '/v1/keys/k1', { disabled: true });
   assert.match(await withKey(credential), /status=401 .* key=k1$/);

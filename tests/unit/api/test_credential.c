@@ -185,7 +185,7 @@ static void a_secret_is_not_guessed_at_for_long(void **state)
     assert_int_equal(check_from(p, "192.0.2.9", "Bearer provider.0123456789abcdef", &who), 0);
 }
 
-static void malformed_credentials_ask_nothing(void **state)
+static void malformed_credentials_ask_no_leader(void **state)
 {
     static const char *const bad[] = {NULL,
                                       "",
@@ -194,7 +194,6 @@ static void malformed_credentials_ask_nothing(void **state)
                                       "Bearer .",
                                       "Bearer nodot",
                                       "Bearer .secret",
-                                      "Bearer key.",
                                       "Bearer k y.secret",
                                       "Token key.secret"};
     struct pair *p = *state;
@@ -209,9 +208,70 @@ static void malformed_credentials_ask_nothing(void **state)
     memcpy(text, "Bearer ", 7);
     text[sizeof text - 1] = '\0';
     assert_int_equal(check(p, text, &who), 401);
+    assert_int_equal(p->backend.stale_queries + p->backend.queries, 0);
+
+    /* These have an id, but a secret that no key can have. The leader is not asked. */
     text[20] = '.';
     assert_int_equal(check(p, text, &who), 401);
-    assert_int_equal(p->backend.stale_queries + p->backend.queries, 0);
+    assert_int_equal(check(p, "Bearer key.", &who), 401);
+    assert_int_equal(p->backend.queries, 0);
+}
+
+static struct named_key named_by(struct pair *p, struct claim claim)
+{
+    struct named_key named = {0};
+    struct problem problem;
+    struct caller who;
+
+    claim.address = "127.0.0.1";
+    claim.named = &named;
+    assert_int_equal(credentials_check(p->credentials, &claim, 5000, &who, &problem), -1);
+    return named;
+}
+
+/* Each of these is refused before its key is looked up. */
+static void a_malformed_claim_names_its_key_without_the_cache(void **state)
+{
+    static const char hex[] = "0000000000000000000000000000000000000000000000000000000000000000";
+    static const struct claim claims[] = {
+        {.key = "provider", .timestamp = "1", .signature = "bm90IGhleA=="},
+        {.key = "provider", .timestamp = "1", .signature = hex},
+        {.key = "provider", .signature = hex},
+        {.authorization = "Bearer provider."},
+        {.authorization = "Bearer provider.not-a-secret-at-all"},
+    };
+    struct pair *p = *state;
+    char id[16];
+
+    for (size_t i = 0; i < sizeof claims / sizeof *claims; i++) {
+        snprintf(id, sizeof id, "new-%zu", i);
+        backend_key(&p->backend, id, "demo", ROLE_PROVIDER); /* empties the cache */
+        for (int repeat = 0; repeat < 3; repeat++) {
+            const struct named_key named = named_by(p, claims[i]);
+
+            assert_string_equal(named.id, "provider");
+            assert_string_equal(named.holder.name, "demo");
+        }
+        assert_int_equal(p->backend.stale_queries, i + 1);
+    }
+    assert_int_equal(p->backend.queries, 0);
+}
+
+static void naming_an_unknown_key_costs_no_second_query(void **state)
+{
+    const struct claim malformed = {.key = "nobody"};
+    const struct claim guess = {.authorization = "Bearer nobody.0123456789abcdef"};
+    struct pair *p = *state;
+
+    assert_string_equal(named_by(p, malformed).id, "");
+    assert_int_equal(p->backend.stale_queries, 1);
+    assert_string_equal(named_by(p, guess).id, "");
+    assert_int_equal(p->backend.stale_queries, 2);
+    for (int n = 0; n < 4 * WRONG_SECRETS; n++) {
+        assert_string_equal(named_by(p, guess).id, "");
+    }
+    /* A throttled guess asks nothing, so each local query belongs to a linearizable one. */
+    assert_int_equal(p->backend.stale_queries, p->backend.queries + 1);
 }
 
 /* The claim of somebody who has the key `signs`, whose secret is 16 times x. */
@@ -287,7 +347,9 @@ int main(void)
         TEST(a_lagging_node_accepts_a_new_sign_on),
         TEST(garbage_costs_a_bounded_number_of_reads),
         TEST(a_secret_is_not_guessed_at_for_long),
-        TEST(malformed_credentials_ask_nothing),
+        TEST(malformed_credentials_ask_no_leader),
+        TEST(a_malformed_claim_names_its_key_without_the_cache),
+        TEST(naming_an_unknown_key_costs_no_second_query),
         TEST(a_signature_needs_the_key_of_the_box),
         cmocka_unit_test(the_hash_is_blake2b_256),
     };
