@@ -56,7 +56,7 @@ test('every node and the archiver are lost', async (t) => {
   await waitFor('the base of s2', () => /shard s2: took a base/.test(archiver.output));
 
   const loads = Object.entries(PLAYERS).map(([shard, player]) => load(site.shards[shard].nodes[1], player));
-  await home.ctlOk('key', 'disable', leaked.split('.')[0]);
+  await waitFor('both shards to disable the key', () => home.ctlOk('key', 'disable', leaked.split('.')[0]));
   const marks = {};
   for (const [shard, player] of Object.entries(PLAYERS)) {
     await home.ok('platform', 'PATCH', `/v1/players/excluded-${shard}`, { status: 'self_excluded' });

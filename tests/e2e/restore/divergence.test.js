@@ -16,7 +16,11 @@ const config = { ...CONFIG, checkpoint_interval: '60min', segment_bytes: '1MiB' 
 const home = await startCluster({ config, nodes: 1 });
 const site = new Deployment(home, { config, nodes: 3 });
 after(() => site.stop());
-const eu = await site.addShard('eu');
+// Once node 1 leads, it must stay the leader. Only node 2 starts elections, and the others refuse it.
+const prepare = ({ nodes }) => {
+  for (const node of [nodes[0], nodes[2]]) node.config.election_timeout = '60s';
+};
+const eu = await site.addShard('eu', await site.startCandidate({ prepare }));
 const [wrong, second, third] = eu.nodes;
 await site.addPlayer('alice', 'eu', '100');
 await site.addPlayer('rich', 'eu', '1000');
