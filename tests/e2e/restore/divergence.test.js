@@ -16,7 +16,8 @@ const config = { ...CONFIG, checkpoint_interval: '60min', segment_bytes: '1MiB' 
 const home = await startCluster({ config, nodes: 1 });
 const site = new Deployment(home, { config, nodes: 3 });
 after(() => site.stop());
-// Once node 1 leads, it must stay the leader. Only node 2 starts elections, and the others refuse it.
+// Once node 1 leads, it must stay the leader. With this timeout, nodes 1 and 3 start no election
+// and give node 2 no vote when node 1 pauses.
 const prepare = ({ nodes }) => {
   for (const node of [nodes[0], nodes[2]]) node.config.election_timeout = '60s';
 };

@@ -52,6 +52,18 @@ static int check(struct pair *p, const char *authorization, struct caller *who)
     return check_from(p, "127.0.0.1", authorization, who);
 }
 
+static struct named_key named_by(struct pair *p, struct claim claim)
+{
+    struct named_key named = {0};
+    struct problem problem;
+    struct caller who;
+
+    claim.address = "127.0.0.1";
+    claim.named = &named;
+    assert_int_equal(credentials_check(p->credentials, &claim, 5000, &who, &problem), -1);
+    return named;
+}
+
 static void a_key_is_asked_for_once(void **state)
 {
     struct pair *p = *state;
@@ -179,6 +191,8 @@ static void a_secret_is_not_guessed_at_for_long(void **state)
         }
         assert_int_equal(check(p, text, &who), 429);
     }
+    assert_string_equal(named_by(p, (struct claim){.authorization = "Bearer provider.x"}).id,
+                        "provider");
     /* From there even the right one is not told from a wrong one; elsewhere nothing has changed. */
     assert_int_equal(check(p, "Bearer provider.0123456789abcdef", &who), 429);
     assert_int_equal(check(p, "Bearer other.0123456789abcdef", &who), 0);
@@ -214,19 +228,8 @@ static void malformed_credentials_ask_no_leader(void **state)
     text[20] = '.';
     assert_int_equal(check(p, text, &who), 401);
     assert_int_equal(check(p, "Bearer key.", &who), 401);
+    assert_int_equal(p->backend.stale_queries, 2);
     assert_int_equal(p->backend.queries, 0);
-}
-
-static struct named_key named_by(struct pair *p, struct claim claim)
-{
-    struct named_key named = {0};
-    struct problem problem;
-    struct caller who;
-
-    claim.address = "127.0.0.1";
-    claim.named = &named;
-    assert_int_equal(credentials_check(p->credentials, &claim, 5000, &who, &problem), -1);
-    return named;
 }
 
 /* Each of these is refused before its key is looked up. */
