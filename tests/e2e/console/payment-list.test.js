@@ -85,8 +85,8 @@ test('the address keeps the tab and the filters', async () => {
   await boss.page.keyboard.press('Tab');
   await boss.follow('Deposits');
   await boss.page.reload();
-  await boss.loaded();
   await boss.see('1,500 JPY', boss.stat('Paid in'));
+  await boss.loaded();
   assert.equal(await rowsOf(boss).count(), 1);
   await boss.see(/At least 1 000/, boss.main.locator('.in-use'));
   await boss.follow('Disputes');
