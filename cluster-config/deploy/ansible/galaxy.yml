@@ -1,7 +1,7 @@
 ---
 namespace: florin
 name: cluster
-version: 2.0.0
+version: 3.0.0
 description: Installs and maintains a Florin deployment on Debian hosts
 readme: README.md
 authors: [The Florin maintainers]
