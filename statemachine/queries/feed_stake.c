@@ -67,7 +67,10 @@ int feed_describe_stakeless(const struct state *s, const struct record *subject,
     if (state_transaction_of(s, r, &own, fault) < 0) {
         return -1;
     }
-    if (record_is(r, CATEGORY_UNPAID)) {
+    if (record_is(r, CATEGORY_UNPAID) && r->type == COMMAND_DEPOSIT) {
+        /* A platform may ask before it takes the money. A gateway reports money that it has. */
+        rc = own.is_paired || slice_equal(r->principal, r->gateway);
+    } else if (record_is(r, CATEGORY_UNPAID)) {
         rc = own.rolled_by == 0;
     } else if (own.lacks_stake) {
         rc = r->verdict != VERDICT_APPLIED ? has_early_win(s, r, fault)

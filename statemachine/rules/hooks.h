@@ -1,13 +1,15 @@
-/* The calls by which an earlier settle, approval or restore affects an ordinary command. The money
- * rules call these hooks and the features define them, so that the rules need not know the
- * features. For a player who has had no settle, approval or restore, no hook changes a verdict or
- * an amount. Loop thread. */
+/* The calls by which an earlier settle, void, approval or restore affects an ordinary command. The
+ * money rules call these hooks and the features define them, so that the rules need not know the
+ * features. For a player who has had none of those, no hook changes a verdict or an amount. Loop
+ * thread. */
 #ifndef FLORIN_HOOKS_H
 #define FLORIN_HOOKS_H
 
 #include "statemachine/state/state.h"
 
 struct money;
+struct netting;
+struct step_options;
 
 /* ---- features/settle: staff have paid a missing win in advance ---- */
 
@@ -35,6 +37,43 @@ int64_t hook_held_minor(const struct money *m);
 /* For a release that a merge adopts from another copy of the player: whether m->original may be the
  * same money as a credit that staff could not see on that copy. */
 bool hook_doubts_release(const struct money *m);
+
+/* ---- features/voids: staff have voided something, and its provider goes on ---- */
+
+/* Before the first step of an operation, for each id that a step names. `n` may be NULL. */
+void hook_expect_entry(struct netting *n, struct state *s, struct id_space ids, struct slice id);
+/* Before a provider's bet, win, adjustment or close is decided: sets m->changed_play. */
+void hook_find_play(struct money *m);
+/* Before such an entry is booked as applied, if it has a play. */
+void hook_join_play(struct money *m);
+/* m->record, by the provider, rolls back m->original, a win that is reversed already. */
+void hook_win_rolled_back_again(struct money *m);
+/* Whether the round of m->record has a voided stake that its provider has not rolled back. */
+bool hook_round_has_void(const struct money *m);
+
+/* One operation's voids, which join one play. */
+struct voiding {
+    uint64_t play;       /* 0 before the first void */
+    bool is_whole;       /* the operation voids a whole round or play */
+    bool round_was_over; /* the round had its result before the void */
+};
+
+/* After the void of entry `seq`. */
+void hook_entry_voided(struct state *s, uint64_t seq, struct voiding *voiding);
+/* After the void of a round, even if nothing stood in it. */
+void hook_round_voided(struct state *s, const struct command *c);
+/* In the draft of a held credit's release, before that release: undoes the voids of the credit's
+ * play, and notes in the release's *options what the credit's stake then is. */
+void hook_before_release(struct state *s, const struct command *release,
+                         const struct entry_ref *credit, struct step_options *options,
+                         enum verdict *verdict);
+
+/* Whether a correction may close the exception that it names, and that closing. */
+enum verdict hook_check_exception(const struct money *m);
+void hook_close_exception(const struct money *m);
+/* Whether the exceptions report lists entry `seq` in a row that a correction or a dismissal can
+ * close, unless one has. queries/queries_feed.c defines this. */
+bool hook_has_exception(const struct state *s, uint64_t seq);
 
 /* ---- features/approval ---- */
 

@@ -101,6 +101,8 @@ struct bonus_plan {
 void bonus_split_bet(struct money *m);
 /* Plans the whole bet, in place of money_transfer. */
 void bonus_bet(struct money *m, enum verdict *verdict);
+/* After a bet is planned: notes whether a held win may have overtaken it. */
+void bonus_note_bet(const struct money *m);
 
 /* For a new win with `spins`, in any purse: returns VERDICT_APPLIED, or the reason why the win must
  * wait. A win that was booked before its reference is known would stay cash for good. */

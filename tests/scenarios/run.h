@@ -12,13 +12,14 @@ struct run {
     struct fixture checkpoint; /* makes one after every line */
     struct command last;       /* for `again`; borrows from last_words */
     struct words last_words;
-    uint8_t hashes[2][SECRET_HASH_BYTES]; /* of the command's token and its parent's */
-    struct compiled_zone zone;            /* of the last `update` */
-    char terms[sizeof(struct terms)];     /* encoded, of the last rule set */
-    struct bytes payload;                 /* of the last play or payment */
-    unsigned level;                       /* now */
-    unsigned final_level;                 /* of this pass through the file */
-    int final_level_line;                 /* the file's last `level` line, or 0 */
+    uint8_t hashes[2][SECRET_HASH_BYTES];    /* of the command's token and its parent's */
+    struct compiled_zone zone;               /* of the last `update` */
+    char terms[sizeof(struct terms)];        /* encoded, of the last rule set */
+    struct bytes payload;                    /* of the last play or payment */
+    char row[sizeof "18446744073709551615"]; /* the seq of the last `row=` */
+    unsigned level;                          /* now */
+    unsigned final_level;                    /* of this pass through the file */
+    int final_level_line;                    /* the file's last `level` line, or 0 */
     uint64_t origin;
     uint64_t seen_revision; /* by the last `revision` line */
     const char *file;

@@ -99,6 +99,8 @@ static bool passes_through(enum verdict verdict)
            verdict == VERDICT_PLAYER_CHANGED || verdict == VERDICT_SETTLE_STANDS ||
            verdict == VERDICT_BET_HAS_RESULT || verdict == VERDICT_WHICH_WIN ||
            verdict == VERDICT_FEE_UNCLEAR || verdict == VERDICT_TOTAL_DIFFERS ||
+           verdict == VERDICT_WHICH_VERSION || verdict == VERDICT_ALREADY_RESOLVED ||
+           verdict == VERDICT_OTHER_ROW ||
            (verdict != VERDICT_CLUSTER_CLOSED && verdict_status(verdict) >= 500);
 }
 

@@ -2,7 +2,7 @@
  *
  * As in book_round.c, a bet begins a new play if the play before it has a bet and a result that
  * still stood at that moment. */
-#include "statemachine/rules/stake/play_stakes.h"
+#include "statemachine/legacy/play_stakes.h"
 
 #include <sys/param.h>
 

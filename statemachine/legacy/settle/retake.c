@@ -1,4 +1,4 @@
-/* Checks the stake of a held win anew before its release, whatever has held the win (level 10).
+/* Level 10 only: checks the stake of a held win anew before its release, whatever has held it.
  *
  * A release says that the play took place, so it undoes staff's void of the stake. From 100, a bet
  * of 50, its void, a win of 800 and its release leave 850. The stake is:
@@ -14,7 +14,7 @@
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/related.h"
 #include "statemachine/rules/rules_money.h"
-#include "statemachine/rules/stake/play_stakes.h"
+#include "statemachine/legacy/play_stakes.h"
 #include "statemachine/rules/stake/stake.h"
 #include "statemachine/state/settlement.h"
 
@@ -108,7 +108,7 @@ static bool can_retake(const struct state *s, const struct play_stakes *play)
     return can;
 }
 
-void settle_check_stake(struct state *s, const struct command *release, const struct entry_ref *win,
+void legacy_check_stake(struct state *s, const struct command *release, const struct entry_ref *win,
                         struct step_options *options, enum verdict *verdict)
 {
     const struct record *r = &win->record;
@@ -133,7 +133,7 @@ void settle_check_stake(struct state *s, const struct command *release, const st
         struct record bet;
 
         TRY(state_record, s, play.voided[i], &bet);
-        rules_move_stake(s, release, &bet, CATEGORY_RETAKE, &d);
+        rules_move_again(s, release, &bet, CATEGORY_RETAKE, &d);
         *verdict = d.verdict;
     }
 }

@@ -1,0 +1,228 @@
+/* Stores changed plays and closed exceptions; changed_play.h has the contract.
+ *
+ * The rows share TABLE_REFERENCE. A key that begins with a zero is no principal's:
+ *   0 'p' id        u64 last member, u64 decided seq, u32 members, u8 has_result
+ *   0 'm' id seq    u64 the member before it
+ *   0 'e' seq       u64 id of the entry's newest play
+ *   0 'r' seq       u64 seq of the record that has closed the entry's exception
+ *   a round's key and an empty text    u64 id of the round's newest play */
+#include "statemachine/state/changed_play.h"
+
+#include <sys/param.h>
+
+#include "statemachine/state/state_private.h"
+
+static struct slice key_of(char kind, uint64_t first, uint64_t second, char out[static 18])
+{
+    out[0] = 0;
+    out[1] = kind;
+    store_le64((uint8_t *)out + 2, first);
+    store_le64((uint8_t *)out + 10, second);
+    return (struct slice){out, kind == 'm' ? 18 : 10};
+}
+
+#define KEY(kind, first, second) key_of(kind, first, second, (char[18]){0})
+
+static struct slice key_of_round(const struct record *member, struct slice round,
+                                 char out[static STORE_KEY_MAX])
+{
+    const size_t len = round_key(member->principal, member->player, round, out).len;
+
+    return (struct slice){out, put_key_text(out, len, slice_of(""))};
+}
+
+static int get_number(const struct state *s, struct slice key, uint64_t *number,
+                      struct fault *fault)
+{
+    struct slice value;
+    const int rc = layers_get(&s->layers, TABLE_REFERENCE, key, &value, fault);
+
+    if (rc == 1 && value.len != sizeof *number) {
+        return state_damaged(fault, "link of", slice_of("a changed play"));
+    }
+    *number = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
+    return rc;
+}
+
+static void put_number(struct state *s, struct slice key, uint64_t number)
+{
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, number);
+    state_put(s, TABLE_REFERENCE, key);
+}
+
+int changed_play_read(const struct state *s, uint64_t id, struct changed_play *play,
+                      struct fault *fault)
+{
+    struct slice value = {0};
+
+    *play = (struct changed_play){.id = id};
+    if (id == 0) {
+        return 0;
+    }
+    if (layers_get(&s->layers, TABLE_REFERENCE, KEY('p', id, 0), &value, fault) < 0) {
+        return -1;
+    }
+    struct cursor in = cursor_over(value);
+
+    play->last_member = cursor_u64(&in);
+    play->decided_seq = cursor_u64(&in);
+    play->n_members = cursor_u32(&in);
+    play->has_result = cursor_u8(&in) != 0;
+    return in.failed || in.left > 0 ? state_damaged(fault, "row of", slice_of("a changed play"))
+                                    : 0;
+}
+
+static int follow(const struct state *s, struct slice link, struct changed_play *play,
+                  struct fault *fault)
+{
+    uint64_t id;
+
+    return get_number(s, link, &id, fault) < 0 ? -1 : changed_play_read(s, id, play, fault);
+}
+
+int changed_play_of_entry(const struct state *s, uint64_t seq, struct changed_play *play,
+                          struct fault *fault)
+{
+    return follow(s, KEY('e', seq, 0), play, fault);
+}
+
+int changed_play_of_round(const struct state *s, const struct record *member, struct slice round,
+                          struct changed_play *play, struct fault *fault)
+{
+    char key[STORE_KEY_MAX];
+
+    return follow(s, key_of_round(member, round, key), play, fault);
+}
+
+void changed_play_put(struct state *s, const struct changed_play *play)
+{
+    bytes_clear(&s->value);
+    bytes_append_u64(&s->value, play->last_member);
+    bytes_append_u64(&s->value, play->decided_seq);
+    bytes_append_u32(&s->value, play->n_members);
+    bytes_append_u8(&s->value, play->has_result);
+    state_put(s, TABLE_REFERENCE, KEY('p', play->id, 0));
+}
+
+int changed_play_add(struct state *s, struct changed_play *play, uint64_t seq, struct fault *fault)
+{
+    const int rc = get_number(s, KEY('m', play->id, seq), &(uint64_t){0}, fault);
+
+    put_number(s, KEY('e', seq, 0), play->id);
+    if (rc == 0 && play->n_members < CHANGED_PLAY_MAX) {
+        put_number(s, KEY('m', play->id, seq), play->last_member);
+        play->last_member = seq;
+        play->n_members++;
+    }
+    return rc < 0 ? -1 : 0;
+}
+
+void changed_play_put_round(struct state *s, const struct record *member, struct slice round,
+                            uint64_t id)
+{
+    char key[STORE_KEY_MAX];
+
+    put_number(s, key_of_round(member, round, key), id);
+}
+
+int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
+                      struct entry_ref *member, struct fault *fault)
+{
+    const struct record *r = &member->record;
+    struct record undo;
+
+    if (state_record(s, *seq, &member->record, fault) != 0 ||
+        state_id_space(s, r->principal, r->player, &member->ids, fault) != 0 ||
+        state_transaction_of(s, r, &member->transaction, fault) < 0 ||
+        get_number(s, KEY('m', play->id, *seq), seq, fault) < 0) {
+        return -1;
+    }
+    if (member->transaction.rolled_by == 0) {
+        return 0;
+    }
+    return state_record(s, member->transaction.rolled_by, &undo, fault) != 0
+               ? -1
+               : undo.actor.len > 0 && !undo.imported;
+}
+
+int changed_play_versions(const struct state *s, const struct changed_play *play,
+                          struct versions *v, struct fault *fault)
+{
+    uint64_t newest_seq = 0;
+    bool may_be_rebooked = false;
+    struct entry_ref e;
+
+    *v = (struct versions){0};
+    for (uint64_t seq = play->last_member; seq != 0;) {
+        const int is_voided = changed_play_next(s, play, &seq, &e, fault);
+
+        if (is_voided < 0) {
+            return -1;
+        }
+        const int64_t minor = e.record.requested_minor;
+        const bool stands = e.transaction.rolled_by == 0;
+
+        if (is_voided && minor > 0 && entry_void_is_followed(&e)) {
+            may_be_rebooked |= entry_credits(&e) && e.transaction.rolled_by > play->decided_seq;
+        } else if (is_voided && !entry_void_is_followed(&e) &&
+                   (minor > 0 || e.record.type == COMMAND_BET)) {
+            v->n_voided++;
+            v->has_voided_credit |= entry_credits(&e);
+            v->has_voided_stake |= e.record.type == COMMAND_BET && minor > 0;
+            v->difference_minor += entry_credits(&e) ? minor : -minor;
+        } else if (stands && entry_is_held(&e)) {
+            v->n_held++;
+            v->difference_minor += minor - e.transaction.prepaid_minor;
+        }
+        if (stands && (record_is(&e.record, CATEGORY_AFTER_VOID) || entry_is_held(&e))) {
+            newest_seq = MAX(newest_seq, e.record.seq);
+        }
+    }
+    v->is_disputed = v->n_voided + v->n_held > 0 || may_be_rebooked;
+    if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
+        v->open_seq = newest_seq;
+    }
+    return 0;
+}
+
+int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
+                             struct fault *fault)
+{
+    struct changed_play play;
+    struct entry_ref e;
+
+    *v = (struct versions){0};
+    if (state_transaction_of(s, r, &e.transaction, fault) < 0 ||
+        changed_play_of_entry(s, r->seq, &play, fault) != 0) {
+        return -1;
+    }
+    if (e.transaction.rolled_by != 0) {
+        return 0;
+    }
+    const int is_member = get_number(s, KEY('m', play.id, r->seq), &(uint64_t){0}, fault);
+
+    if (is_member < 1) {
+        return is_member;
+    }
+    for (uint64_t seq = play.last_member; seq != r->seq;) {
+        if (changed_play_next(s, &play, &seq, &e, fault) < 0) {
+            return -1;
+        }
+        if (e.transaction.rolled_by == 0 && record_is(&e.record, CATEGORY_AFTER_VOID) &&
+            e.record.seq > r->seq) {
+            return 0;
+        }
+    }
+    return changed_play_versions(s, &play, v, fault);
+}
+
+int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault)
+{
+    return get_number(s, KEY('r', seq, 0), &(uint64_t){0}, fault);
+}
+
+void state_put_resolved(struct state *s, uint64_t seq, uint64_t by_seq)
+{
+    put_number(s, KEY('r', seq, 0), by_seq);
+}

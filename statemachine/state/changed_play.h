@@ -1,0 +1,78 @@
+/* A changed play: the entries that staff have voided in one play of a round, or of a bet without a
+ * round, and what the provider has sent for that play since (feature level 11).
+ *
+ * Such a play has two versions. In the provider's, nothing is voided and nothing is held. In the
+ * casino's, the later entries are void too. Each entry joins its play when it is booked or voided,
+ * so nothing is searched or matched later, and the difference is a sum over the list.
+ *
+ * This also keeps which exceptions staff have closed. Functions return -1 if the replica is broken.
+ * Loop thread. */
+#ifndef FLORIN_CHANGED_PLAY_H
+#define FLORIN_CHANGED_PLAY_H
+
+#include "statemachine/state/state.h"
+
+/* Bounds the time of one apply. Further credits are held, and must be decided one by one. */
+enum { CHANGED_PLAY_MAX = 2000 };
+
+struct changed_play {
+    uint64_t id;          /* a seq, normally of its first void; 0: there is no such play */
+    uint64_t last_member; /* the head of its list */
+    uint64_t decided_seq; /* staff have decided everything up to this seq */
+    uint32_t n_members;
+    bool has_result; /* the provider's next bet begins another play */
+};
+
+/* A play as it stands now. A voided loss, which is a win of zero, does not count. */
+struct versions {
+    wide_sum difference_minor; /* what the provider's version adds to the available funds */
+    uint64_t open_seq;         /* the newest later entry, if staff have something to decide */
+    unsigned n_voided, n_held; /* without the voids that the provider has followed */
+    bool has_voided_credit, has_voided_stake;
+    bool is_disputed; /* a new entry of the provider continues the play */
+};
+
+static inline bool entry_credits(const struct entry_ref *e)
+{
+    return e->record.credit.kind == ACCOUNT_PLAYER;
+}
+
+/* Whether the provider has rolled back what staff had voided. */
+static inline bool entry_void_is_followed(const struct entry_ref *e)
+{
+    return e->transaction.repeats > 0 || e->transaction.provider_reversed;
+}
+
+/* These set *play, whose id is 0 if there is none, and return 0. */
+int changed_play_read(const struct state *s, uint64_t id, struct changed_play *play,
+                      struct fault *fault);
+int changed_play_of_entry(const struct state *s, uint64_t seq, struct changed_play *play,
+                          struct fault *fault);
+int changed_play_of_round(const struct state *s, const struct record *member, struct slice round,
+                          struct changed_play *play, struct fault *fault);
+
+void changed_play_put(struct state *s, const struct changed_play *play);
+/* Adds entry `seq`, unless the play has it. The caller puts the play, and marks the entry's row. */
+int changed_play_add(struct state *s, struct changed_play *play, uint64_t seq, struct fault *fault);
+/* The caller sets has_changed_play in the round's row. */
+void changed_play_put_round(struct state *s, const struct record *member, struct slice round,
+                            uint64_t id);
+
+/* Reads member *seq, and moves *seq to the one that joined before it, or to 0. Returns 1 if staff's
+ * void has reversed the member, else 0. */
+int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
+                      struct entry_ref *member, struct fault *fault);
+
+int changed_play_versions(const struct state *s, const struct changed_play *play,
+                          struct versions *v, struct fault *fault);
+
+/* The same for the play of later entry `r`, if that can be its open_seq; else *v is zero. A report
+ * asks this of every later entry, so all but the newest cost only a few reads. */
+int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
+                             struct fault *fault);
+
+/* Whether staff have closed the exception of entry `seq`: 1, 0 or -1. */
+int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault);
+void state_put_resolved(struct state *s, uint64_t seq, uint64_t by_seq);
+
+#endif
