@@ -218,7 +218,7 @@ static bool void_steps(void *context, struct netting *netting)
     void_all(v, COMMAND_BET, ACCOUNT_PLAYER);
     if (rules_track_voids(v->state)) {
         void_all(v, COMMAND_ADJUST, ACCOUNT_PLAYER);
-        void_all(v, COMMAND_ADJUST, ACCOUNT_PROVIDER);
+        void_all(v, COMMAND_ADJUST, ACCOUNT_HOUSE);
     } else {
         void_old_fees(v);
     }
