@@ -41,7 +41,8 @@ bool hook_doubts_release(const struct money *m);
 /* ---- features/voids: staff have voided something, and its provider goes on ---- */
 
 /* Before the first step of an operation, for each id that a step names. `n` may be NULL. */
-void hook_expect_entry(struct netting *n, struct state *s, struct id_space ids, struct slice id);
+void hook_expect_entry(struct netting *n, struct state *s, struct id_space ids, struct slice player,
+                       struct slice id);
 /* Before a provider's bet, win, adjustment or close is decided: sets m->changed_play. */
 void hook_find_play(struct money *m);
 /* Before such an entry is booked as applied, if it has a play. */
@@ -60,8 +61,8 @@ struct voiding {
 
 /* After the void of entry `seq`. */
 void hook_entry_voided(struct state *s, uint64_t seq, struct voiding *voiding);
-/* After the void of a round, even if nothing stood in it. */
-void hook_round_voided(struct state *s, const struct command *c);
+/* After the void of a round with these n entries, even if none of them stood. */
+void hook_round_voided(struct state *s, const struct command *c, const uint64_t *seqs, size_t n);
 /* In the draft of a held credit's release, before that release: undoes the voids of the credit's
  * play, and notes in the release's *options what the credit's stake then is. */
 void hook_before_release(struct state *s, const struct command *release,

@@ -53,6 +53,7 @@ static void add_item(const struct state *s, const struct entry_ref *item,
     add_if(stands && !adjusts, &request->standing, r->seq);
     add_if(stands && r->type == COMMAND_WIN && r->amount_minor > 0, &request->paying, r->seq);
     add_if(stands && adjusts, &request->adjustments, r->seq);
+    add_if(!stands && adjusts, &request->voided, r->seq);
     request->last_seq = adjusts ? request->last_seq : r->seq;
     request->has_voided_fee |= is_fee && !stands;
     request->has_standing_fee |= is_fee && stands;

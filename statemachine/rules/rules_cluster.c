@@ -38,6 +38,9 @@ void rules_upgrade(struct state *s, const struct command *c, struct decision *d)
     if (s->level >= FEATURE_LEVEL_10 && s->level_10_seq == 0) {
         s->level_10_seq = s->seq + 1;
     }
+    if (s->level >= FEATURE_LEVEL_11 && s->level_11_seq == 0) {
+        s->level_11_seq = s->seq + 1;
+    }
     if (rises && s->level >= FEATURE_LEVEL_4) {
         hook_keep_waiting_holds(s);
     }

@@ -146,8 +146,15 @@ int changed_play_next(const struct state *s, const struct changed_play *play, ui
                : undo.actor.len > 0 && !undo.imported;
 }
 
-int changed_play_versions(const struct state *s, const struct changed_play *play,
-                          struct versions *v, struct fault *fault)
+/* Whether the entry shows that the provider has gone on. That holds even if the provider has rolled
+ * the entry back, because its books may still have what staff have voided. */
+static bool is_later(const struct entry_ref *e, bool is_voided)
+{
+    return (!is_voided && record_is(&e->record, CATEGORY_AFTER_VOID)) || entry_awaits_version(e);
+}
+
+static int sum_versions(const struct state *s, const struct changed_play *play,
+                        struct slice currency, struct versions *v, struct fault *fault)
 {
     uint64_t newest_seq = 0;
     bool may_be_rebooked = false;
@@ -161,7 +168,7 @@ int changed_play_versions(const struct state *s, const struct changed_play *play
             return -1;
         }
         const int64_t minor = e.record.requested_minor;
-        const bool stands = e.transaction.rolled_by == 0;
+        int64_t added_minor = 0;
 
         if (is_voided && minor > 0 && entry_void_is_followed(&e)) {
             may_be_rebooked |= entry_credits(&e) && e.transaction.rolled_by > play->decided_seq;
@@ -170,20 +177,25 @@ int changed_play_versions(const struct state *s, const struct changed_play *play
             v->n_voided++;
             v->has_voided_credit |= entry_credits(&e);
             v->has_voided_stake |= e.record.type == COMMAND_BET && minor > 0;
-            v->difference_minor += entry_credits(&e) ? minor : -minor;
-        } else if (stands && entry_is_held(&e)) {
+            added_minor = entry_credits(&e) ? minor : -minor;
+        } else if (entry_awaits_version(&e)) {
             v->n_held++;
-            v->difference_minor += minor - e.transaction.prepaid_minor;
+            added_minor = minor - e.transaction.prepaid_minor;
         }
-        if (stands && (record_is(&e.record, CATEGORY_AFTER_VOID) || entry_is_held(&e))) {
-            newest_seq = MAX(newest_seq, e.record.seq);
-        }
+        v->difference_minor += slice_equal(e.record.currency, currency) ? added_minor : 0;
+        newest_seq = is_later(&e, is_voided) ? MAX(newest_seq, e.record.seq) : newest_seq;
     }
     v->is_disputed = v->n_voided + v->n_held > 0 || may_be_rebooked;
     if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
         v->open_seq = newest_seq;
     }
     return 0;
+}
+
+int changed_play_versions(const struct state *s, const struct changed_play *play,
+                          struct versions *v, struct fault *fault)
+{
+    return sum_versions(s, play, slice_of(""), v, fault);
 }
 
 int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
@@ -193,28 +205,26 @@ int changed_play_versions_at(const struct state *s, const struct record *r, stru
     struct entry_ref e;
 
     *v = (struct versions){0};
-    if (state_transaction_of(s, r, &e.transaction, fault) < 0 ||
-        changed_play_of_entry(s, r->seq, &play, fault) != 0) {
+    if (changed_play_of_entry(s, r->seq, &play, fault) != 0) {
         return -1;
-    }
-    if (e.transaction.rolled_by != 0) {
-        return 0;
     }
     const int is_member = get_number(s, KEY('m', play.id, r->seq), &(uint64_t){0}, fault);
 
     if (is_member < 1) {
         return is_member;
     }
-    for (uint64_t seq = play.last_member; seq != r->seq;) {
-        if (changed_play_next(s, &play, &seq, &e, fault) < 0) {
+    for (uint64_t seq = play.last_member; seq != 0;) {
+        const int is_voided = changed_play_next(s, &play, &seq, &e, fault);
+
+        if (is_voided < 0) {
             return -1;
         }
-        if (e.transaction.rolled_by == 0 && record_is(&e.record, CATEGORY_AFTER_VOID) &&
-            e.record.seq > r->seq) {
+        if (e.record.seq > r->seq ? is_later(&e, is_voided) : e.record.seq == r->seq && is_voided) {
             return 0;
         }
+        seq = e.record.seq == r->seq ? 0 : seq;
     }
-    return changed_play_versions(s, &play, v, fault);
+    return sum_versions(s, &play, r->currency, v, fault);
 }
 
 int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault)

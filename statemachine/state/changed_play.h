@@ -25,7 +25,7 @@ struct changed_play {
 
 /* A play as it stands now. A voided loss, which is a win of zero, does not count. */
 struct versions {
-    wide_sum difference_minor; /* what the provider's version adds to the available funds */
+    wide_sum difference_minor; /* see changed_play_versions_at */
     uint64_t open_seq;         /* the newest later entry, if staff have something to decide */
     unsigned n_voided, n_held; /* without the voids that the provider has followed */
     bool has_voided_credit, has_voided_stake;
@@ -41,6 +41,18 @@ static inline bool entry_credits(const struct entry_ref *e)
 static inline bool entry_void_is_followed(const struct entry_ref *e)
 {
     return e->transaction.repeats > 0 || e->transaction.provider_reversed;
+}
+
+/* Whether the entry is a credit that is held because of a void. A hold from below level 10 has no
+ * cause, and level 10 had three. */
+static inline bool entry_awaits_version(const struct entry_ref *e)
+{
+    const enum hold_cause cause = e->transaction.hold_cause;
+
+    return entry_is_held(e) && e->transaction.rolled_by == 0 &&
+           (cause == HOLD_CAUSE_AFTER_VOID || cause == HOLD_CAUSE_STAKE_VOIDED ||
+            cause == HOLD_CAUSE_ROUND_VOIDED || cause == HOLD_CAUSE_CORRECTS_VOID ||
+            cause == HOLD_CAUSE_NONE);
 }
 
 /* These set *play, whose id is 0 if there is none, and return 0. */
@@ -66,8 +78,9 @@ int changed_play_next(const struct state *s, const struct changed_play *play, ui
 int changed_play_versions(const struct state *s, const struct changed_play *play,
                           struct versions *v, struct fault *fault);
 
-/* The same for the play of later entry `r`, if that can be its open_seq; else *v is zero. A report
- * asks this of every later entry, so all but the newest cost only a few reads. */
+/* The same for the play of later entry `r`, if that can be its open_seq; else *v is zero. This also
+ * sets difference_minor: what the provider's version adds to the available funds in the currency of
+ * `r`. A report asks this of every later entry, so all but the newest cost only a few reads. */
 int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
                              struct fault *fault);
 

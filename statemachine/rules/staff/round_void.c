@@ -245,20 +245,20 @@ enum verdict rules_void_entries(struct state *s, const struct command *c, uint64
 }
 
 static enum verdict void_transactions(struct state *s, const struct command *c,
-                                      const struct round *round)
+                                      const struct round *round, struct round_records *list)
 {
-    struct round_records list;
-    enum verdict verdict = list_round(s, c, &list);
+    enum verdict verdict = list_round(s, c, list);
 
     if (verdict == VERDICT_APPLIED && rules_track_voids(s)) {
-        verdict = list_adjustments(s, &list);
+        verdict = list_adjustments(s, list);
     }
     return void_together(&(struct voids){s, *c, step_options_of(c), verdict,
-                                         round->provisional.seq != 0, list.seqs, list.n});
+                                         round->provisional.seq != 0, list->seqs, list->n});
 }
 
 void rules_round_void(struct state *s, const struct command *c, struct decision *d)
 {
+    struct round_records list;
     struct money m;
 
     if (!rules_round_begin(&m, s, c, d)) {
@@ -269,7 +269,7 @@ void rules_round_void(struct state *s, const struct command *c, struct decision 
     struct command unguarded = *c;
 
     unguarded.if_seq = 0;
-    enum verdict verdict = void_transactions(s, &unguarded, &m.round);
+    enum verdict verdict = void_transactions(s, &unguarded, &m.round, &list);
 
     if (!verdict_is_recorded(verdict)) {
         d->verdict = verdict;
@@ -282,6 +282,6 @@ void rules_round_void(struct state *s, const struct command *c, struct decision 
     money_book(&m, verdict, d);
     if (verdict == VERDICT_APPLIED) {
         rules_round_end(s, c);
-        hook_round_voided(s, c);
+        hook_round_voided(s, c, list.seqs, list.n);
     }
 }
