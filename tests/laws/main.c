@@ -19,7 +19,8 @@ static const struct law *const laws[] = {&law_undo,          &law_netting,
                                          &law_revision,      &law_restriction,
                                          &law_honest_win,    &law_rollback_order,
                                          &law_stakeless_win, &law_full_rollback,
-                                         &law_payment_once,  NULL};
+                                         &law_payment_once,  &law_providers_books,
+                                         &law_report_order,  NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
                                struct tally *tally)

@@ -1,0 +1,290 @@
+/* The law of the provider's books. An honest provider plays (provider.h), and staff void at any
+ * moment. Once staff have taken the provider's version of every listed play, and have released
+ * what is held, the player has what the provider's books say.
+ *
+ * The oracle is those books. A void may stand only if the provider has said nothing since that
+ * depends on it. */
+#include <assert.h>
+
+#include "statemachine/machine_private.h"
+#include "statemachine/types/feed.h"
+#include "tests/laws/voids/provider.h"
+
+enum { STEPS = 14, DECISIONS_MAX = 100 };
+
+struct night {
+    struct trial *trial;
+    struct provider provider;
+    uint64_t first_seq, raised_seq; /* the second is the last of level 10 */
+    unsigned void_lines[PLAYS_MAX]; /* the trial's n_lines after the play's last void, or 0 */
+    bool is_finished[PLAYS_MAX];    /* at that void; or it was made at level 10 */
+    bool has_refused;               /* staff have voided an entry that followed a void */
+    int64_t elsewhere_minor;        /* what other providers have given the player meanwhile */
+};
+
+static bool find_entry(const struct night *x, unsigned booking, struct entry_ref *entry)
+{
+    struct fixture *f = &x->trial->run.memory;
+    const struct state *s = &f->machine->state;
+    struct id_space ids;
+    const int rc = state_id_space(s, slice_of("plain"), slice_of("ann"), &ids, &f->fault) != 0
+                       ? -1
+                       : state_entry(s, ids, slice_of(expand(x->trial, "t%u", booking).chars),
+                                     entry, &f->fault);
+
+    assert(rc >= 0);
+    return rc == 1 && entry->record.verdict == VERDICT_APPLIED;
+}
+
+/* ---- Staff ---- */
+
+/* The seq of any row `after_void` of the exceptions report, or 0; and that row's id. */
+static uint64_t any_row(const struct night *x, struct text *id)
+{
+    struct fixture *f = &x->trial->run.memory;
+    struct bytes seqs = {0}, question = {0}, encoded = {0};
+    uint64_t chosen = 0;
+    struct feed_entry entry;
+    struct answer a;
+    bool broken;
+
+    for (uint64_t seq = x->first_seq; seq <= machine_sequence(f->machine); seq++) {
+        bytes_append_u64(&seqs, seq);
+    }
+    query_encode(&(struct query){.type = QUERY_FEED,
+                                 .limit = (uint32_t)(seqs.len / sizeof chosen) + 1,
+                                 .payload = slice_of_bytes(&seqs)},
+                 &question);
+    bool ok =
+        machine_query(f->machine, question.base, question.len, &encoded, &broken, &f->fault) == 0 &&
+        answer_decode(encoded.base, encoded.len, &a, &f->fault) == 0;
+
+    assert(ok);
+    struct cursor in = cursor_of(a.payload.base, a.payload.len);
+
+    for (unsigned n = 0; in.left > 0 && feed_next(&in, &entry, &f->fault) >= 0;) {
+        const struct record *r = &entry.record;
+
+        if (record_is(r, CATEGORY_AFTER_VOID) && entry.context.needs_review &&
+            one_in(x->trial, ++n)) {
+            chosen = r->seq;
+            *id = expand(x->trial, "%.*s", (int)r->id.len, r->id.base);
+        }
+    }
+    bytes_release(&seqs);
+    bytes_release(&question);
+    bytes_release(&encoded);
+    return chosen;
+}
+
+static bool take_providers_version(struct night *x)
+{
+    struct text id;
+
+    if (any_row(x, &id) == 0) {
+        return false;
+    }
+    expect(x->trial,
+           submit(x->trial, "do office resolve player=ann row=%s category=provider reason=x",
+                  id.chars),
+           "staff can take the provider's version of a listed play");
+    return true;
+}
+
+static bool release_any(struct night *x)
+{
+    struct entry_ref entry;
+    int chosen = -1;
+
+    for (unsigned i = 0, n = 0; i < x->provider.n_bookings; i++) {
+        if (find_entry(x, i, &entry) && entry_is_held(&entry) && entry.transaction.rolled_by == 0 &&
+            one_in(x->trial, ++n)) {
+            chosen = (int)i;
+        }
+    }
+    return chosen >= 0 &&
+           submit(x->trial, "do office win_release provider=plain player=ann original=t%d", chosen);
+}
+
+static void void_any(struct night *x)
+{
+    struct trial *t = x->trial;
+    const struct provider *p = &x->provider;
+    const uint64_t before_seq = machine_sequence(t->run.memory.machine);
+    const unsigned latest = p->n_bookings - 1;
+    const unsigned n = one_in(t, 3) ? latest : chance_below(&t->chance, p->n_bookings);
+    struct entry_ref entry;
+
+    if (p->has_rounds && one_in(t, 4)) {
+        submit(t, "do office round_void id=v%u provider=plain player=ann round=%s reason=x",
+               t->n_lines, p->plays[p->bookings[n].play].round.chars);
+    } else {
+        submit(t, "do office void provider=plain player=ann original=t%u reason=x", n);
+    }
+    for (unsigned i = 0; i < p->n_bookings; i++) {
+        if (find_entry(x, i, &entry) && entry.transaction.rolled_by > before_seq) {
+            const unsigned play = p->bookings[i].play;
+
+            x->has_refused |= record_is(&entry.record, CATEGORY_AFTER_VOID);
+            x->void_lines[play] = t->n_lines;
+            x->is_finished[play] = p->plays[play].is_over || t->run.level < t->plan->level;
+        }
+    }
+}
+
+/* ---- The oracle ---- */
+
+/* Whether the provider has gone on with the play since its last void. A loss says nothing of a
+ * payment, but it does say that the stake was played. */
+static bool has_gone_on(const struct night *x, const struct booking *voided)
+{
+    const struct provider *p = &x->provider;
+    const unsigned since = x->void_lines[voided->play];
+    bool has = voided->type == COMMAND_BET && p->plays[voided->play].closed_line > since;
+
+    /* Exception: in a reused round, only a bet's id leads to a play that was finished when staff
+     * voided it, or whose supposed result they have voided. */
+    const bool needs_name =
+        p->reuses_rounds && p->n_plays > 1 && (x->has_refused || x->is_finished[voided->play]);
+
+    /* Exception: nothing links an adjustment without a round to a rollback beside it. */
+    if (voided->type == COMMAND_ADJUST && !p->has_rounds && voided->undone_by == voided->request) {
+        return false;
+    }
+    for (const struct booking *b = p->bookings; b < p->bookings + p->n_bookings; b++) {
+        has |= b->play == voided->play && b->stands && b->line > since &&
+               (b->units != 0 || voided->type == COMMAND_BET) &&
+               (!needs_name || (p->dialect.names_bets && b->bet == voided->bet));
+    }
+    return has;
+}
+
+/* What the provider's books give the player, less the voids that may stand and do. */
+static int64_t owed_units(const struct night *x)
+{
+    const struct provider *p = &x->provider;
+    struct entry_ref entry;
+    int64_t units = 0;
+
+    for (unsigned i = 0; i < p->n_bookings; i++) {
+        const struct booking *b = &p->bookings[i];
+        const bool is_void = x->void_lines[b->play] != 0 && find_entry(x, i, &entry) &&
+                             entry.transaction.rolled_by != 0;
+
+        /* Exception: level 10 has left no mark for a voided win or adjustment. */
+        const bool is_unmarked =
+            is_void && b->type != COMMAND_BET && entry.transaction.rolled_by <= x->raised_seq;
+
+        units += b->stands && (!is_void || (!is_unmarked && has_gone_on(x, b))) ? b->units : 0;
+    }
+    return units;
+}
+
+static int64_t balance_of(struct trial *t, enum account_kind kind, const char *name)
+{
+    struct fixture *f = &t->run.memory;
+    wide_sum minor = 0;
+    const int rc = state_balance(&f->machine->state, (struct account){kind, slice_of(name)},
+                                 slice_of(t->currency), &minor, &f->fault);
+
+    assert(rc >= 0);
+    return (int64_t)minor;
+}
+
+/* The accounts on the other side of the provider's transactions. */
+static int64_t takings(struct trial *t)
+{
+    return balance_of(t, ACCOUNT_PROVIDER, "plain") + balance_of(t, ACCOUNT_HOUSE, "adjustment");
+}
+
+static void play_elsewhere(struct night *x)
+{
+    const struct books before = books_now(x->trial);
+
+    (one_in(x->trial, 3) ? restrict_player : spend)(x->trial);
+    x->elsewhere_minor += rise(x->trial, &before, NET);
+}
+
+static void any_step(struct night *x)
+{
+    const unsigned choice = chance_below(&x->trial->chance, 24);
+
+    if (choice < 14 || x->provider.n_bookings == 0) {
+        provider_step(&x->provider);
+    } else if (choice < 21) {
+        void_any(x);
+    } else if (choice == 21) {
+        take_providers_version(x);
+    } else if (choice == 22) {
+        release_any(x);
+    } else {
+        play_elsewhere(x);
+    }
+}
+
+/* The night may begin at level 10, with voids that the raise leaves to the newest rules. */
+static void begin_night(struct night *x, struct trial *t)
+{
+    *x = (struct night){.trial = t};
+    upgrade_up_to(t, FEATURE_LEVEL_10);
+    provider_begin(&x->provider, t);
+    submit(t, "do office correction id=funds player=ann currency=@ amount=300 reason=x");
+    x->first_seq = machine_sequence(t->run.memory.machine) + 1;
+}
+
+static void play_at_level_10(struct night *x)
+{
+    for (unsigned n = 1 + chance_below(&x->trial->chance, 6); n > 0; n--) {
+        provider_step(&x->provider);
+    }
+    for (unsigned n = 1 + chance_below(&x->trial->chance, 3); n > 0; n--) {
+        void_any(x);
+    }
+}
+
+static void providers_version_gives_its_books(struct trial *t)
+{
+    unsigned n_versions = 0;
+    struct night x;
+
+    begin_night(&x, t);
+    const struct books before = books_now(t);
+    const int64_t takings_minor = takings(t);
+
+    if (t->run.level == FEATURE_LEVEL_10 && one_in(t, 2)) {
+        play_at_level_10(&x);
+    }
+    upgrade(t);
+    x.raised_seq = machine_sequence(t->run.memory.machine);
+    for (unsigned n = 1 + chance_below(&t->chance, STEPS); n > 0; n--) {
+        any_step(&x);
+    }
+    provider_finish(&x.provider);
+    for (unsigned n = 0; n < DECISIONS_MAX && t->violation_line == 0; n++) {
+        if (take_providers_version(&x)) {
+            n_versions++;
+        } else if (!release_any(&x)) {
+            break;
+        }
+    }
+    const int64_t owed_minor = owed_units(&x) * minor_per_unit(t);
+    const int64_t paid_minor = takings_minor - takings(t);
+
+    sometimes(t, n_versions > 1, "staff take the provider's version of several plays");
+    sometimes(t, n_versions > 0 && x.provider.reuses_rounds, "a reused round has a listed play");
+    sometimes(t, n_versions > 0 && x.provider.adjusts, "a provider that adjusts has a listed play");
+    sometimes(t, n_versions > 0 && t->has_bonuses, "a play with a bonus is listed");
+    expect(t, paid_minor == owed_minor,
+           expand(t, "the provider has paid %lld minor units, not %lld", (long long)owed_minor,
+                  (long long)paid_minor)
+               .chars);
+    expect(t, t->has_bonuses || rise(t, &before, NET) == owed_minor + x.elsewhere_minor,
+           "the player has what the provider has paid");
+    expect_books(t, &before, ONLY(SHORTFALL) | ONLY(HELD_WINS));
+}
+
+const struct law law_providers_books = {
+    "the provider's version of each play gives the provider's books",
+    {MUTANT_NONE},
+    {PROPERTY_AT(FEATURE_LEVEL_11, providers_version_gives_its_books)},
+};
