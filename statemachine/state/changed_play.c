@@ -3,7 +3,7 @@
  * The rows share TABLE_REFERENCE. A key that begins with a zero is no principal's:
  *   0 'p' id        u64 last member, u64 decided seq, u32 members, u8 has_result
  *   0 'm' id seq    u64 the member before it
- *   0 'e' seq       u64 id of the entry's newest play
+ *   0 'e' seq       u64 id of the entry's play; an earlier play's list still has the entry
  *   0 'r' seq       u64 seq of the record that has closed the entry's exception
  *   a round's key and an empty text    u64 id of the round's newest play */
 #include "statemachine/state/changed_play.h"
@@ -126,70 +126,95 @@ void changed_play_put_round(struct state *s, const struct record *member, struct
     put_number(s, key_of_round(member, round, key), id);
 }
 
-int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
-                      struct entry_ref *member, struct fault *fault)
+static int read_member(const struct state *s, uint64_t seq, struct play_member *member,
+                       struct fault *fault)
 {
-    const struct record *r = &member->record;
-    struct record undo;
+    struct entry_ref *e = &member->entry;
+    struct record undo = {.imported = false};
 
-    if (state_record(s, *seq, &member->record, fault) != 0 ||
-        state_id_space(s, r->principal, r->player, &member->ids, fault) != 0 ||
-        state_transaction_of(s, r, &member->transaction, fault) < 0 ||
-        get_number(s, KEY('m', play->id, *seq), seq, fault) < 0) {
+    if (state_record(s, seq, &e->record, fault) != 0 ||
+        state_id_space(s, e->record.principal, e->record.player, &e->ids, fault) != 0 ||
+        state_transaction_of(s, &e->record, &e->transaction, fault) < 0 ||
+        (e->transaction.rolled_by != 0 &&
+         state_record(s, e->transaction.rolled_by, &undo, fault) != 0)) {
         return -1;
     }
-    if (member->transaction.rolled_by == 0) {
-        return 0;
+    member->is_voided = undo.actor.len > 0 && !undo.imported;
+    return 1;
+}
+
+int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
+                      struct play_member *member, struct fault *fault)
+{
+    while (*seq != 0) {
+        const uint64_t listed = *seq;
+        uint64_t id;
+
+        if (get_number(s, KEY('m', play->id, listed), seq, fault) < 0 ||
+            get_number(s, KEY('e', listed, 0), &id, fault) < 0) {
+            return -1;
+        }
+        if (id == play->id) {
+            return read_member(s, listed, member, fault);
+        }
     }
-    return state_record(s, member->transaction.rolled_by, &undo, fault) != 0
-               ? -1
-               : undo.actor.len > 0 && !undo.imported;
+    return 0;
 }
 
 /* Whether the entry shows that the provider has gone on. That holds even if the provider has rolled
  * the entry back, because its books may still have what staff have voided. */
-static bool is_later(const struct entry_ref *e, bool is_voided)
+static bool is_later(const struct play_member *m)
 {
-    return (!is_voided && record_is(&e->record, CATEGORY_AFTER_VOID)) || entry_awaits_version(e);
+    return (!m->is_voided && record_is(&m->entry.record, CATEGORY_AFTER_VOID)) ||
+           entry_awaits_version(&m->entry);
+}
+
+/* Counts the member, and returns what the provider's version adds for it. */
+static int64_t count_member(const struct play_member *m, struct versions *v)
+{
+    const struct entry_ref *e = &m->entry;
+    const int64_t minor = e->record.requested_minor;
+
+    if (m->is_voided && !entry_void_is_followed(e) &&
+        (minor > 0 || e->record.type == COMMAND_BET)) {
+        v->n_voided++;
+        v->has_voided_credit |= entry_credits(e);
+        v->has_voided_stake |= e->record.type == COMMAND_BET && minor > 0;
+        return entry_credits(e) ? minor : -minor;
+    }
+    v->n_held += entry_awaits_version(e);
+    return entry_awaits_version(e) ? minor - e->transaction.prepaid_minor : 0;
+}
+
+/* Whether the provider has followed the void of a win, and may now book that win anew. */
+static bool may_be_rebooked(const struct changed_play *play, const struct play_member *m)
+{
+    const struct entry_ref *e = &m->entry;
+
+    return m->is_voided && entry_void_is_followed(e) && entry_credits(e) &&
+           e->record.requested_minor > 0 && e->transaction.rolled_by > play->decided_seq;
 }
 
 static int sum_versions(const struct state *s, const struct changed_play *play,
                         struct slice currency, struct versions *v, struct fault *fault)
 {
-    uint64_t newest_seq = 0;
-    bool may_be_rebooked = false;
-    struct entry_ref e;
+    uint64_t newest_seq = 0, seq = play->last_member;
+    struct play_member m;
+    int rc;
 
     *v = (struct versions){0};
-    for (uint64_t seq = play->last_member; seq != 0;) {
-        const int is_voided = changed_play_next(s, play, &seq, &e, fault);
+    while ((rc = changed_play_next(s, play, &seq, &m, fault)) == 1) {
+        const int64_t added_minor = count_member(&m, v);
 
-        if (is_voided < 0) {
-            return -1;
-        }
-        const int64_t minor = e.record.requested_minor;
-        int64_t added_minor = 0;
-
-        if (is_voided && minor > 0 && entry_void_is_followed(&e)) {
-            may_be_rebooked |= entry_credits(&e) && e.transaction.rolled_by > play->decided_seq;
-        } else if (is_voided && !entry_void_is_followed(&e) &&
-                   (minor > 0 || e.record.type == COMMAND_BET)) {
-            v->n_voided++;
-            v->has_voided_credit |= entry_credits(&e);
-            v->has_voided_stake |= e.record.type == COMMAND_BET && minor > 0;
-            added_minor = entry_credits(&e) ? minor : -minor;
-        } else if (entry_awaits_version(&e)) {
-            v->n_held++;
-            added_minor = minor - e.transaction.prepaid_minor;
-        }
-        v->difference_minor += slice_equal(e.record.currency, currency) ? added_minor : 0;
-        newest_seq = is_later(&e, is_voided) ? MAX(newest_seq, e.record.seq) : newest_seq;
+        v->difference_minor += slice_equal(m.entry.record.currency, currency) ? added_minor : 0;
+        v->is_disputed |= may_be_rebooked(play, &m);
+        newest_seq = is_later(&m) ? MAX(newest_seq, m.entry.record.seq) : newest_seq;
     }
-    v->is_disputed = v->n_voided + v->n_held > 0 || may_be_rebooked;
+    v->is_disputed |= v->n_voided + v->n_held > 0;
     if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
         v->open_seq = newest_seq;
     }
-    return 0;
+    return rc;
 }
 
 int changed_play_versions(const struct state *s, const struct changed_play *play,
@@ -202,29 +227,28 @@ int changed_play_versions_at(const struct state *s, const struct record *r, stru
                              struct fault *fault)
 {
     struct changed_play play;
-    struct entry_ref e;
+    struct play_member m;
+    int rc;
 
     *v = (struct versions){0};
     if (changed_play_of_entry(s, r->seq, &play, fault) != 0) {
         return -1;
     }
-    const int is_member = get_number(s, KEY('m', play.id, r->seq), &(uint64_t){0}, fault);
-
-    if (is_member < 1) {
-        return is_member;
+    if ((rc = get_number(s, KEY('m', play.id, r->seq), &(uint64_t){0}, fault)) < 1) {
+        return rc; /* the play was full */
     }
-    for (uint64_t seq = play.last_member; seq != 0;) {
-        const int is_voided = changed_play_next(s, &play, &seq, &e, fault);
+    uint64_t seq = play.last_member;
 
-        if (is_voided < 0) {
-            return -1;
-        }
-        if (e.record.seq > r->seq ? is_later(&e, is_voided) : e.record.seq == r->seq && is_voided) {
+    while ((rc = changed_play_next(s, &play, &seq, &m, fault)) == 1 &&
+           m.entry.record.seq != r->seq) {
+        if (m.entry.record.seq > r->seq && is_later(&m)) {
             return 0;
         }
-        seq = e.record.seq == r->seq ? 0 : seq;
     }
-    return sum_versions(s, &play, r->currency, v, fault);
+    if (rc == 1 && is_later(&m)) {
+        return sum_versions(s, &play, r->currency, v, fault);
+    }
+    return rc < 0 ? -1 : 0;
 }
 
 int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault)

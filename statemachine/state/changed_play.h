@@ -64,16 +64,22 @@ int changed_play_of_round(const struct state *s, const struct record *member, st
                           struct changed_play *play, struct fault *fault);
 
 void changed_play_put(struct state *s, const struct changed_play *play);
-/* Adds entry `seq`, unless the play has it. The caller puts the play, and marks the entry's row. */
+/* Adds entry `seq`, which leaves any other play. The caller puts the play, and marks the entry's
+ * row. */
 int changed_play_add(struct state *s, struct changed_play *play, uint64_t seq, struct fault *fault);
 /* The caller sets has_changed_play in the round's row. */
 void changed_play_put_round(struct state *s, const struct record *member, struct slice round,
                             uint64_t id);
 
-/* Reads member *seq, and moves *seq to the one that joined before it, or to 0. Returns 1 if staff's
- * void has reversed the member, else 0. */
+struct play_member {
+    struct entry_ref entry;
+    bool is_voided; /* staff's void has reversed it */
+};
+
+/* Reads the next member, newest first. *seq begins as play->last_member. Returns 1, or 0 at the
+ * end. */
 int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
-                      struct entry_ref *member, struct fault *fault);
+                      struct play_member *member, struct fault *fault);
 
 int changed_play_versions(const struct state *s, const struct changed_play *play,
                           struct versions *v, struct fault *fault);

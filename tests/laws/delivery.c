@@ -139,13 +139,17 @@ static void events_before_a_bet(struct trial *t)
     add(&e, bet(t, route, "b", stake, "round r"));
     bool cancelled = add_one_in(t, 2, &e, rollback(t, route, "u", "b"));
     enum settlement settlement = policy_of(t, "game").settlement;
+    const unsigned n_without_wins = e.n;
 
     /* The native protocol lets a win overtake its bet only if settlement is unchecked. */
     if (route == PLAY || settlement == SETTLEMENT_UNCHECKED) {
         add(&e, win(t, route, "w", any_amount(t), "{round r|}", "bet b"));
         add_one_in(t, cancelled ? 1 : 3, &e, rollback(t, route, "un-w", "w"));
     }
-    add_one_in(t, 4, &e, round_void(t));
+    /* Exception: from level 10, a win that follows its round's void is held for staff. */
+    if (t->plan->level < FEATURE_LEVEL_10 || e.n == n_without_wins) {
+        add_one_in(t, 4, &e, round_void(t));
+    }
     /* Exception: a native win that overtakes its bet has no stake to be split by, and a bet
      * converts a bonus only if it precedes its rollback. */
     expect_any_order(

@@ -173,6 +173,7 @@ bool run_question(struct run *r, struct fixture *f, struct words *w)
         {"rounds", 3, run_ask_rounds},
         {"status", 2, run_ask_status},
         {"doubts", 1, run_ask_doubts},
+        {"plays", 1, run_ask_plays},
         {"metadata-of", 2, run_ask_metadata},
         {"hold-cause", 3, run_ask_hold_cause},
         {"revision", 2, run_ask_revision},

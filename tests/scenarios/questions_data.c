@@ -146,24 +146,69 @@ bool run_ask_hold_cause(struct run *r, struct fixture *f, struct words *w)
                       row.hold_cause != HOLD_CAUSE_NONE ? hold_cause_name(row.hold_cause) : "none");
 }
 
-static bool add_doubt(void *got, const struct feed_entry *entry)
+/* Reads the whole ledger as the exceptions report reads its entries, and compares what `describe`
+ * says of them. */
+static bool ask_exceptions(struct run *r, struct fixture *f, struct words *w,
+                           void (*describe)(char *got, const struct feed_entry *entry))
 {
-    if (entry->context.is_paid_twice || entry->context.needs_review) {
+    struct bytes seqs = {0}, out = {0};
+    char got[GOT_MAX] = "";
+    struct feed_entry entry;
+    struct answer a;
+    bool ok = true;
+
+    for (uint64_t seq = 1; ok && seq <= machine_sequence(f->machine); seq++) {
+        bytes_clear(&seqs);
+        bytes_clear(&out);
+        bytes_append_u64(&seqs, seq);
+        ok = run_ask(
+            r, f, &(struct query){.type = QUERY_FEED, .limit = 1, .payload = slice_of_bytes(&seqs)},
+            &out, &a);
+        if (ok) {
+            struct cursor in = cursor_of(a.payload.base, a.payload.len);
+
+            ok = feed_next(&in, &entry, &f->fault) >= 0 || run_fail(r, "%s", f->fault.text);
+        }
+        if (ok) {
+            describe(got, &entry);
+        }
+    }
+    bytes_release(&seqs);
+    bytes_release(&out);
+    return ok && same_words(r, w, 2, got[0] != '\0' ? got : "none");
+}
+
+static void describe_doubt(char *got, const struct feed_entry *entry)
+{
+    const struct feed_context *c = &entry->context;
+
+    if (!c->is_resolved && (c->is_paid_twice ||
+                            (c->needs_review && !record_is(&entry->record, CATEGORY_AFTER_VOID)))) {
         add(got, " ", entry->record.id);
     }
-    return true;
 }
 
 /* doubts = ID ..., or none */
 bool run_ask_doubts(struct run *r, struct fixture *f, struct words *w)
 {
-    char got[GOT_MAX] = "";
-    const struct feed_scan scan = {1, QUERY_RECORDS_MAX, add_doubt, .context = got};
+    return ask_exceptions(r, f, w, describe_doubt);
+}
 
-    if (machine_feed(f->machine, &scan, &f->fault) < 0) {
-        return run_fail(r, "%s", f->fault.text);
+static void describe_play(char *got, const struct feed_entry *entry)
+{
+    char amount[AMOUNT_TEXT_MAX];
+
+    if (record_is(&entry->record, CATEGORY_AFTER_VOID) && entry->context.needs_review) {
+        money_format(entry->context.difference_minor, entry->record.scale, amount);
+        add(got, " ", entry->record.id);
+        add(got, "/", slice_of(amount));
     }
-    return same_words(r, w, 2, got[0] != '\0' ? got : "none");
+}
+
+/* plays = ID/AMOUNT ..., or none */
+bool run_ask_plays(struct run *r, struct fixture *f, struct words *w)
+{
+    return ask_exceptions(r, f, w, describe_play);
 }
 
 /* accounts PLAYER = PLAYER ..., or none */

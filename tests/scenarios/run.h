@@ -123,6 +123,7 @@ bool run_ask_rounds(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_accounts(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_status(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_doubts(struct run *r, struct fixture *f, struct words *w);
+bool run_ask_plays(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_metadata(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_hold_cause(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_profile(struct run *r, struct fixture *f, struct words *w);

@@ -139,7 +139,10 @@ static void read_win(struct trial *t, struct bounds *b, struct entry *win, const
                   r->type == COMMAND_WIN && r->win_kind == WIN_PLAIN && win->amount > 0 &&
                       bounds_active(b, r->at_ms) != NULL,
                   "a win without a stake during a bonus")) {
-        expect(t, r->bonus.exception == BONUS_UNMATCHED_WIN, "an unmatched win is marked");
+        expect(t,
+               r->bonus.exception == BONUS_UNMATCHED_WIN ||
+                   (r->held && t->run.level >= FEATURE_LEVEL_11),
+               "an unmatched win is marked, or held for its bet");
     }
 }
 

@@ -16,11 +16,13 @@ static void send_any(struct mix *x)
 /* Staff's last word on the result, from what they have booked about its win `t<number>`. */
 static bool is_refused(struct trial *t, unsigned number, bool was_refused)
 {
-    const struct transaction row = mix_find(t, number).transaction;
+    const struct entry_ref win = mix_find(t, number);
+    const struct transaction row = win.transaction;
     struct fixture *f = &t->run.memory;
     struct record undo;
 
-    if (row.rolled_by != 0 &&
+    /* Exception: from level 11, the void of a loss refuses nothing. */
+    if (row.rolled_by != 0 && (win.record.amount_minor > 0 || t->run.level < FEATURE_LEVEL_11) &&
         state_record(&f->machine->state, row.rolled_by, &undo, &f->fault) == 0 &&
         slice_is(undo.actor, "office")) {
         return true;

@@ -10,7 +10,7 @@
 #include "statemachine/types/feed.h"
 #include "tests/laws/voids/provider.h"
 
-enum { STEPS = 14, DECISIONS_MAX = 100 };
+enum { STEPS = 18, DECISIONS_MAX = 100 };
 
 struct night {
     struct trial *trial;
@@ -106,21 +106,12 @@ static bool release_any(struct night *x)
            submit(x->trial, "do office win_release provider=plain player=ann original=t%d", chosen);
 }
 
-static void void_any(struct night *x)
+static void note_voids(struct night *x, uint64_t before_seq)
 {
-    struct trial *t = x->trial;
     const struct provider *p = &x->provider;
-    const uint64_t before_seq = machine_sequence(t->run.memory.machine);
-    const unsigned latest = p->n_bookings - 1;
-    const unsigned n = one_in(t, 3) ? latest : chance_below(&t->chance, p->n_bookings);
+    struct trial *t = x->trial;
     struct entry_ref entry;
 
-    if (p->has_rounds && one_in(t, 4)) {
-        submit(t, "do office round_void id=v%u provider=plain player=ann round=%s reason=x",
-               t->n_lines, p->plays[p->bookings[n].play].round.chars);
-    } else {
-        submit(t, "do office void provider=plain player=ann original=t%u reason=x", n);
-    }
     for (unsigned i = 0; i < p->n_bookings; i++) {
         if (find_entry(x, i, &entry) && entry.transaction.rolled_by > before_seq) {
             const unsigned play = p->bookings[i].play;
@@ -130,6 +121,43 @@ static void void_any(struct night *x)
             x->is_finished[play] = p->plays[play].is_over || t->run.level < t->plan->level;
         }
     }
+}
+
+static void void_any(struct night *x)
+{
+    struct trial *t = x->trial;
+    const struct provider *p = &x->provider;
+    const uint64_t before_seq = machine_sequence(t->run.memory.machine);
+    const unsigned latest = p->n_bookings - 1;
+    const unsigned n = one_in(t, 3) ? latest : chance_below(&t->chance, p->n_bookings);
+
+    if (p->has_rounds && one_in(t, 4)) {
+        submit(t, "do office round_void id=v%u provider=plain player=ann round=%s reason=x",
+               t->n_lines, p->plays[p->bookings[n].play].round.chars);
+    } else {
+        submit(t, "do office void provider=plain player=ann original=t%u reason=x", n);
+    }
+    note_voids(x, before_seq);
+}
+
+/* To the oracle, this is one more void of the row's play. */
+static void take_casinos_version(struct night *x)
+{
+    struct trial *t = x->trial;
+    const uint64_t before_seq = machine_sequence(t->run.memory.machine);
+    const struct provider *p = &x->provider;
+    struct text id;
+
+    if (any_row(x, &id) == 0) {
+        return;
+    }
+    expect(t, submit(t, "do office resolve player=ann row=%s category=casino reason=x", id.chars),
+           "staff can take the casino's version of a listed play");
+    const unsigned number = (unsigned)strtoul(id.chars + 1, NULL, 10);
+
+    note_voids(x, before_seq);
+    x->has_refused = true;
+    x->void_lines[id.chars[0] == 't' ? p->bookings[number].play : number] = t->n_lines;
 }
 
 /* ---- The oracle ---- */
@@ -143,9 +171,10 @@ static bool has_gone_on(const struct night *x, const struct booking *voided)
     bool has = voided->type == COMMAND_BET && p->plays[voided->play].closed_line > since;
 
     /* Exception: in a reused round, only a bet's id leads to a play that was finished when staff
-     * voided it, or whose supposed result they have voided. */
+     * voided it. So it is once staff or the provider have taken a result back. */
     const bool needs_name =
-        p->reuses_rounds && p->n_plays > 1 && (x->has_refused || x->is_finished[voided->play]);
+        p->reuses_rounds && p->n_plays > 1 &&
+        (x->has_refused || p->has_corrected_past || x->is_finished[voided->play]);
 
     /* Exception: nothing links an adjustment without a round to a rollback beside it. */
     if (voided->type == COMMAND_ADJUST && !p->has_rounds && voided->undone_by == voided->request) {
@@ -180,6 +209,23 @@ static int64_t owed_units(const struct night *x)
     return units;
 }
 
+/* Whether the player keeps a win, and also the voided stake that it names. */
+static bool has_win_without_stake(const struct night *x)
+{
+    const struct provider *p = &x->provider;
+    struct entry_ref win, bet;
+    bool has = false;
+
+    for (unsigned i = 0; i < p->n_bookings && p->dialect.names_bets; i++) {
+        const struct booking *b = &p->bookings[i];
+
+        has |= b->type == COMMAND_WIN && b->units > 0 && p->bookings[b->bet].stands &&
+               find_entry(x, i, &win) && win.transaction.rolled_by == 0 &&
+               find_entry(x, b->bet, &bet) && bet.transaction.rolled_by != 0;
+    }
+    return has;
+}
+
 static int64_t balance_of(struct trial *t, enum account_kind kind, const char *name)
 {
     struct fixture *f = &t->run.memory;
@@ -207,7 +253,7 @@ static void play_elsewhere(struct night *x)
 
 static void any_step(struct night *x)
 {
-    const unsigned choice = chance_below(&x->trial->chance, 24);
+    const unsigned choice = chance_below(&x->trial->chance, 26);
 
     if (choice < 14 || x->provider.n_bookings == 0) {
         provider_step(&x->provider);
@@ -217,8 +263,10 @@ static void any_step(struct night *x)
         take_providers_version(x);
     } else if (choice == 22) {
         release_any(x);
-    } else {
+    } else if (choice == 23) {
         play_elsewhere(x);
+    } else {
+        take_casinos_version(x);
     }
 }
 
@@ -280,6 +328,7 @@ static void providers_version_gives_its_books(struct trial *t)
                .chars);
     expect(t, t->has_bonuses || rise(t, &before, NET) == owed_minor + x.elsewhere_minor,
            "the player has what the provider has paid");
+    expect(t, !has_win_without_stake(&x), "no win stands without its stake");
     expect_books(t, &before, ONLY(SHORTFALL) | ONLY(HELD_WINS));
 }
 
