@@ -3,7 +3,7 @@
 
 #include "statemachine/legacy/play_stakes.h"
 #include "statemachine/rules/netting.h"
-#include "statemachine/rules/request.h"
+#include "statemachine/rules/fees/request.h"
 #include "statemachine/rules/stake/stake.h"
 
 /* A void below level 10 has left no mark on its leg. */

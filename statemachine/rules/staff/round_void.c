@@ -8,7 +8,7 @@
 
 #include "statemachine/rules/netting.h"
 #include "statemachine/rules/related.h"
-#include "statemachine/rules/request.h"
+#include "statemachine/rules/fees/request.h"
 #include "statemachine/rules/rules_money.h"
 
 enum { ROUND_RECORDS_MAX = 1000 }; /* bounds the time of one apply */

@@ -1,7 +1,7 @@
 /* Finds the transactions of one request; request.h has the contract.
  *
  * A request's records follow each other, and share their player, time and origin. */
-#include "statemachine/rules/request.h"
+#include "statemachine/rules/fees/request.h"
 
 #include <sys/param.h>
 

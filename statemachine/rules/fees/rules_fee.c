@@ -17,7 +17,7 @@
  * afterwards. See docs/reference/money-laws.md#protection-and-fees. */
 #include <sys/param.h>
 
-#include "statemachine/rules/request.h"
+#include "statemachine/rules/fees/request.h"
 #include "statemachine/rules/rules_money.h"
 
 /* The running totals of fees_plan for one atomic command. */
