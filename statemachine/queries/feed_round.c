@@ -79,6 +79,53 @@ static enum stakes_change change_without_leg(const struct record *r, const struc
     return settles ? STAKES_SETTLED : STAKES_KEPT;
 }
 
+/* Takes the bet `seq` off the leg if it is one of the leg's, and has a win. Returns 0 or -1, and
+ * sets *previous to the player's record before it. */
+static int drop_if_won(const struct feed_window *w, const struct record *member, uint64_t seq,
+                       struct round *round, uint64_t *previous, struct fault *fault)
+{
+    struct transaction row = {0};
+    struct record r;
+
+    if (feed_window_record(w, seq, &r, NULL, fault) != 0) {
+        return -1;
+    }
+    *previous = r.previous;
+    if (r.type != COMMAND_BET || r.verdict != VERDICT_APPLIED ||
+        !slice_equal(r.principal, record_provider(member)) ||
+        !slice_equal(r.round, member->round)) {
+        return 0;
+    }
+    if (state_transaction_of(w->state, &r, &row, fault) < 0) {
+        return -1;
+    }
+    if (row.wins > 0 && row.rolled_by == 0 && round->leg.bets > 0) {
+        round->leg.bets--;
+        round->leg.stake_minor -= r.requested_minor;
+    }
+    return 0;
+}
+
+/* A leg does not count a win that names one of its bets under another round. Such a win leaves
+ * `changed_by`, so this looks for the bets from there back, and takes them off the caller's copy.
+ */
+static int drop_bets_won_elsewhere(const struct feed_window *w, const struct record *member,
+                                   struct round *round, struct fault *fault)
+{
+    const uint64_t first_bet = round->leg.first_bet;
+    uint64_t seq = round->changed_by;
+
+    if (seq == 0 || first_bet == 0 || lifecycle_of_round(round) != LIFECYCLE_WAITING) {
+        return 0;
+    }
+    for (int n = 0; seq > first_bet && n < LOOK_BACK_MAX; n++) {
+        if (drop_if_won(w, member, seq, round, &seq, fault) != 0) {
+            return -1;
+        }
+    }
+    return drop_if_won(w, member, first_bet, round, &seq, fault);
+}
+
 int feed_describe_round(const struct feed_window *w, const struct record *subject,
                         const struct record *member, const struct record *r, struct feed_round *out,
                         struct fault *fault)
@@ -93,6 +140,9 @@ int feed_describe_round(const struct feed_window *w, const struct record *subjec
     out->opened_ms = effective_opening_ms(w->state, member, round.opened_at_ms);
     out->had_settle = round.provisional.seq != 0;
     out->closed = round.closed_by != 0;
+    if (drop_bets_won_elsewhere(w, member, &round, fault) != 0) {
+        return -1;
+    }
     if (round.leg.since != 0) {
         bool waits =
             lifecycle_of_round(&round) == LIFECYCLE_WAITING && round.leg.first_bet <= r->seq;
@@ -226,27 +276,30 @@ int feed_describe_stakes(const struct feed_window *w, const struct record *subje
     return rc < 0 ? -1 : 0;
 }
 
-/* The change for a provider that sends a credit for each bet. Its dialect closes the round with
- * every credit, so the provider's own close ends no stake's wait. A close by staff ends the wait of
- * all. */
-static enum stakes_change change_of_own_bet(const struct record *r, const struct record *subject,
-                                            const struct record *bet)
+/* The change for a provider that sends a result for each bet. */
+static enum stakes_change change_of_own_bet(enum crediting crediting, const struct record *r,
+                                            const struct record *subject, const struct record *bet)
 {
     if (r->verdict != VERDICT_APPLIED) {
         return STAKES_KEPT;
     }
     if (r->type == COMMAND_ROUND_CLOSE || r->type == COMMAND_ROUND_VOID) {
-        return slice_equal(r->principal, record_provider(r)) ? STAKES_KEPT : STAKES_SETTLED;
+        return crediting == CREDITS_AND_CLOSES && slice_equal(r->principal, record_provider(r))
+                   ? STAKES_KEPT
+                   : STAKES_SETTLED;
+    }
+    if (r->reinstates && subject->type == COMMAND_WIN) {
+        return bet != NULL ? STAKE_REMOVED : STAKES_KEPT;
     }
     enum stakes_change change = change_without_leg(r, subject);
 
     return change == STAKES_SETTLED && bet != NULL ? STAKE_REMOVED : change;
 }
 
-/* The void of a settle leaves the settle's bet waiting again, unless that bet has a win or has been
+/* The reversal of a result leaves its bet waiting again, unless that bet has a win or has been
  * rolled back. */
-static int describe_voided_settle(const struct feed_window *w, const struct record *bet,
-                                  struct feed_round *out, struct fault *fault)
+static int describe_lost_result(const struct feed_window *w, const struct record *bet,
+                                struct feed_round *out, struct fault *fault)
 {
     struct transaction row;
     int rc = state_transaction_of(w->state, bet, &row, fault);
@@ -265,21 +318,33 @@ int feed_describe_own_bet(const struct feed_window *w, const struct record *subj
     struct feed_round *round = &context->in_round;
     const struct record *r = &entry->record, *staked = bet != NULL ? bet : subject;
     bool has_leg = round->opened_ms != 0 && !context->in_old_round;
-    int rc = has_leg ? feed_window_credits_each_bet(w, member, fault) : 0;
+    const int crediting = has_leg ? feed_window_crediting(w, member, fault) : CREDITS_ROUNDS;
 
-    if (rc < 1) {
-        return rc;
+    if (crediting <= CREDITS_ROUNDS) {
+        return crediting;
     }
-    round->change = change_of_own_bet(r, subject, bet);
+    const enum stakes_change change = change_of_own_bet(crediting, r, subject, bet);
+
+    context->stake.change = change;
+    context->stake.bet_seq = staked->seq;
+    context->stake.opened_ms = change == STAKES_KEPT ? 0 : round->opened_ms;
+    if (context->in_bets_round.opened_ms != 0) { /* the bet waits there */
+        round->change = STAKES_KEPT;
+        round->closed &= crediting != CREDITS_AND_CLOSES;
+        round = &context->in_bets_round;
+    }
+    round->change = change;
     round->bet_seq = staked->seq;
     round->stake_minor = staked->requested_minor;
-    round->closed = false;
-    context->stake.change = round->change;
-    context->stake.bet_seq = staked->seq;
-    context->stake.opened_ms = round->change == STAKES_KEPT ? 0 : round->opened_ms;
-    context->closes.opened_ms = 0;
-    return r->type == COMMAND_ROLLBACK && subject->type == COMMAND_SETTLE && bet != NULL
-               ? describe_voided_settle(w, bet, round, fault)
+    if (crediting == CREDITS_AND_CLOSES) {
+        round->closed = false;
+        context->closes.opened_ms = 0;
+    }
+    const bool is_result = subject->type == COMMAND_SETTLE ||
+                           (subject->type == COMMAND_WIN && crediting == CREDITS_BETS);
+
+    return r->type == COMMAND_ROLLBACK && !r->reinstates && is_result && bet != NULL
+               ? describe_lost_result(w, bet, round, fault)
                : 0;
 }
 

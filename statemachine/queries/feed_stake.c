@@ -5,6 +5,7 @@
 #include "statemachine/queries/feed_stake.h"
 
 #include "statemachine/state/settlement.h"
+#include "statemachine/state/state_handover.h"
 
 /* Whether a win that preceded the rejected bet, or the tombstone of its bet, still stands: 1, 0 or
  * -1. */
@@ -42,6 +43,26 @@ static int stands_alone(const struct state *s, const struct record *win, struct 
             (row.is_for_round && row.lacks_stake));
 }
 
+/* Whether the casino has the money of a rejected deposit, and no account shows it: 1, 0 or -1. A
+ * platform may ask before it takes the money, but a gateway reports money that it has. A dialect
+ * sets that money aside as an unallocated payment, which a handover may have moved since. */
+static int is_in_no_account(const struct state *s, const struct record *deposit,
+                            const struct transaction *row, struct fault *fault)
+{
+    struct unallocated payment;
+    struct handover handover;
+
+    if (!row->is_paired && !slice_equal(deposit->principal, deposit->gateway)) {
+        return 0;
+    }
+    int rc = state_unallocated(s, deposit->gateway, deposit->id, &payment, fault);
+
+    if (rc == 0) {
+        rc = state_handover(s, deposit->gateway, deposit->id, &handover, fault);
+    }
+    return rc < 0 ? -1 : rc == 0;
+}
+
 static bool may_be_marked(const struct feed_entry *entry)
 {
     const struct record *r = &entry->record;
@@ -68,8 +89,7 @@ int feed_describe_stakeless(const struct state *s, const struct record *subject,
         return -1;
     }
     if (record_is(r, CATEGORY_UNPAID) && r->type == COMMAND_DEPOSIT) {
-        /* A platform may ask before it takes the money. A gateway reports money that it has. */
-        rc = own.is_paired || slice_equal(r->principal, r->gateway);
+        rc = is_in_no_account(s, r, &own, fault);
     } else if (record_is(r, CATEGORY_UNPAID)) {
         rc = own.rolled_by == 0;
     } else if (own.lacks_stake) {

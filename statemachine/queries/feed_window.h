@@ -45,8 +45,16 @@ int feed_window_round(const struct feed_window *w, const struct record *r, struc
 int feed_window_segment(const struct feed_window *w, const struct record *r, struct slice *segment,
                         struct fault *fault);
 
-/* dialect_credits_each_bet of the record's provider, as it is set now: 1, 0 or -1. */
-int feed_window_credits_each_bet(const struct feed_window *w, const struct record *r,
-                                 struct fault *fault);
+/* What a provider's win settles. */
+enum crediting {
+    CREDITS_ROUNDS, /* every bet that waits in its round */
+    CREDITS_BETS,   /* under `settlement: once`, only the bet that it names */
+    /* Likewise, but its dialect closes the round with every win (dialect_credits_each_bet). So only
+     * a close by staff ends the wait of the other bets. */
+    CREDITS_AND_CLOSES,
+};
+
+/* The enum crediting of the record's provider, as it is set now, or -1. */
+int feed_window_crediting(const struct feed_window *w, const struct record *r, struct fault *fault);
 
 #endif

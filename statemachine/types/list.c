@@ -18,6 +18,7 @@ enum {
     HAS_UNHELD = 0x20,    /* i64 */
 };
 enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
+enum { IS_AFTER_VOID = 4 }; /* beside the SETTLE_ bits: an i64 follows `provisional` */
 /* Stands for ITEM_PENDING with `was_refused`. A struct confirmation follows. */
 enum { PENDING_REFUSED = HAS_UNHELD - 1 };
 /* Stands for ITEM_HELD with a `hold_cause`, which follows as a byte. */
@@ -119,7 +120,7 @@ void list_item_append(const struct list_item *item, struct bytes *out)
 {
     bool has_lifecycle =
         item->lifecycle != LIFECYCLE_NONE || item->round_lifecycle != LIFECYCLE_NONE;
-    bool has_round = item->changed_by != 0 || item->has_settle;
+    bool has_round = item->changed_by != 0 || item->has_settle || item->is_after_void;
 
     bytes_append_u8(out, (uint8_t)(state_bits(item) | (has_lifecycle ? HAS_LIFECYCLE : 0) |
                                    (has_round ? HAS_ROUND : 0) |
@@ -131,8 +132,12 @@ void list_item_append(const struct list_item *item, struct bytes *out)
     if (has_round) {
         bytes_append_u64(out, item->changed_by);
         bytes_append_u8(out, (item->has_settle ? SETTLE_STANDS : 0) |
-                                 (item->settle_is_final ? SETTLE_IS_FINAL : 0));
+                                 (item->settle_is_final ? SETTLE_IS_FINAL : 0) |
+                                 (item->is_after_void ? IS_AFTER_VOID : 0));
         bytes_append_u64(out, (uint64_t)item->provisional_minor);
+    }
+    if (item->is_after_void) {
+        bytes_append_u64(out, (uint64_t)item->difference_minor);
     }
     if (item->unheld_minor != 0) {
         bytes_append_u64(out, (uint64_t)item->unheld_minor);
@@ -194,6 +199,8 @@ int list_step_next(struct list_step *step, struct list_item *item)
     item->has_settle = (settle & SETTLE_STANDS) != 0;
     item->settle_is_final = (settle & SETTLE_IS_FINAL) != 0;
     item->provisional_minor = state & HAS_ROUND ? (int64_t)cursor_u64(in) : 0;
+    item->is_after_void = (settle & IS_AFTER_VOID) != 0;
+    item->difference_minor = item->is_after_void ? (int64_t)cursor_u64(in) : 0;
     item->unheld_minor = state & HAS_UNHELD ? (int64_t)cursor_u64(in) : 0;
     in->failed |= item->unheld_minor < 0;
     item->limit.known = item->state == ITEM_LIMIT_REACHED;

@@ -143,6 +143,10 @@ struct list_item {
     bool has_settle;
     bool settle_is_final;      /* level 4 */
     int64_t provisional_minor; /* the part of that settle that no win has replaced */
+    /* Level 11: the record is an open row `after_void` of the exceptions report, and the provider's
+     * version adds difference_minor to the available funds. */
+    bool is_after_void;
+    int64_t difference_minor;
 };
 
 /* The payload of the answer: u64 unindexed, text cursor, then the items. */

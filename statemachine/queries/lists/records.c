@@ -13,6 +13,7 @@
 #include <sys/param.h>
 
 #include "statemachine/queries/lists/step.h"
+#include "statemachine/state/changed_play.h"
 #include "statemachine/state/lifecycle.h"
 #include "statemachine/features/approval/approval.h"
 #include "statemachine/features/settle/settle.h"
@@ -138,6 +139,36 @@ static int record_state(struct step *step, const struct record *r, struct list_i
     return 0;
 }
 
+/* Under `settlement: once` each bet gets a result of its own, so a win that names another bet of
+ * the round does not settle this one. A win or a settle that names no bet does. */
+static int reopen_line(const struct step *step, const struct record *bet,
+                       const struct transaction *row, const struct round *round,
+                       enum lifecycle *out)
+{
+    struct principal provider;
+    struct record settle;
+
+    if (*out != LIFECYCLE_SETTLED || row->wins > 0 || round->closed_by != 0 ||
+        round->unnamed_wins > 0 || step->state->level < FEATURE_LEVEL_11) {
+        return 0;
+    }
+    const int rc = state_principal(step->state, bet->principal, &provider, step->fault);
+
+    if (rc < 1 || provider.policy.settlement != SETTLEMENT_ONCE) {
+        return rc < 0 ? -1 : 0;
+    }
+    const bool has_settle = round->provisional.amount_minor != 0;
+
+    if (has_settle &&
+        state_record(step->state, round->provisional.seq, &settle, step->fault) != 0) {
+        return -1;
+    }
+    if (!has_settle || !step_matches(settle.bet, bet->id)) {
+        *out = LIFECYCLE_OPEN;
+    }
+    return 0;
+}
+
 static int read_lifecycle(const struct step *step, const struct record *r, enum lifecycle *out)
 {
     const struct state *s = step->state;
@@ -154,6 +185,7 @@ static int read_lifecycle(const struct step *step, const struct record *r, enum 
                  ? 0
                  : state_round(s, r->principal, r->player, r->round, &round, step->fault);
         *out = lifecycle_of_bet(&row, rc == 1 ? &round : NULL);
+        rc = rc == 1 ? reopen_line(step, r, &row, &round, out) : rc;
     } else if (r->gateway.len > 0) {
         rc = r->type != COMMAND_UNALLOCATED
                  ? 0
@@ -174,6 +206,14 @@ static int add_with_lifecycle(struct step *step, struct list_item item, const st
                read_lifecycle(step, r, &item.lifecycle) != 0) {
         return -1;
     }
+    struct versions v = {0};
+
+    if (record_is(r, CATEGORY_AFTER_VOID) &&
+        changed_play_versions_at(step->state, r, &v, step->fault) != 0) {
+        return -1;
+    }
+    item.is_after_void = v.open_seq == r->seq;
+    item.difference_minor = item.is_after_void ? (int64_t)v.difference_minor : 0;
     return step_add_record(step, item, r->seq);
 }
 
