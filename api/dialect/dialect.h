@@ -49,6 +49,8 @@ struct dialect_row {
     char id[ID_MAX + 1]; /* memory for a derived id */
 };
 
+enum { DIALECT_ADVICE_MAX = RECORD_ID_MAX + 1 };
+
 struct dialect {
     const char *name;
     enum role role;       /* provider or gateway */
@@ -78,6 +80,11 @@ struct dialect {
      * bet's reference as its payload. Returns false if the row needs a reference and has none. NULL
      * if the dialect derives no ids. */
     bool (*import)(struct dialect_row *row, struct command *c);
+
+    /* Whether `id` is known as another name of a deposit or chargeback that the dialect books. If
+     * so, `right` gets the dialect's own id for it, or a description of that id. May be NULL. */
+    bool (*is_other_name)(enum command_type type, struct slice id,
+                          char right[static DIALECT_ADVICE_MAX]);
 
     /* body_parse_foreign or urlencoded_parse. */
     int (*decode)(struct slice body, struct tree *tree, struct problem *problem);

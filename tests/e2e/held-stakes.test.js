@@ -9,7 +9,7 @@ import { moneyOf } from './support/money.js';
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
 await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: euros('1000') });
-const { post, send, read, money, play, settle, release, cashAndDebt, listedAs } = moneyOf(cluster);
+const { post, send, read, money, play, settle, release, correct, cashAndDebt, listedAs } = moneyOf(cluster);
 
 async function newPlayer() {
   const player = unique('p');
@@ -35,7 +35,7 @@ test('a lookup and the list say why each win is held', async () => {
   const rejected = money(player, '5000');
   assert.equal(outcome(await post('provider', 'bets', rejected)), 'insufficient_funds');
   const expected = {
-    [voided.id]: 'stake_voided',
+    [voided.id]: 'after_void',
     [(await play('wins', player, '20', { bet: original })).id]: 'stake_returned',
     [(await play('wins', player, '20', { bet: rejected.id, round: undefined })).id]: 'bet_rejected',
     [(await play('wins', player, '2000', { round: 'large' })).id]: 'max_win',
@@ -104,4 +104,91 @@ test('an early win is listed if only the rollback of its bet follows', async () 
   assert.deepEqual(await listedAs(player, 'win_without_stake'), [0]);
   await send('provider', 'rollbacks', money(player, undefined, { original: id }));
   assert.deepEqual(await listedAs(player, 'win_without_stake'), []);
+});
+
+test('florinctl leads with what a release gives the player', async () => {
+  const [clerk, boss] = [await hire(cluster, '10'), await hire(cluster, '5000')];
+  const { id } = await winAfterVoid();
+  const approval = await clerk.ask(`wins/${id}/release`, { provider: 'demo', reason: 'game log' });
+  const shown = () => cluster.ctlOk('--key', boss.credential, 'approval', 'show', approval);
+  assert.match(await shown(), /gives 750\.0+ EUR to the player: releases 800\.0+ EUR, and takes 50\.0+ EUR back/);
+  await boss.approve(approval);
+  assert.match(await shown(), /gave 750\.0+ EUR to the player: released 800\.0+ EUR, and took 50\.0+ EUR back/);
+});
+
+const roundOf = (player, provider = 'demo') => read(`rounds/r?provider=${provider}&player=${player}`);
+const stuckOf = async (player) =>
+  (await read(`reports/exceptions?player=${player}&kind=stuck_round&stuck_after_s=0`)).rows.map(({ amount }) => Number(amount));
+const voidEntry = (id) => send('platform', `transactions/${id}/void`, { provider: 'demo', reason: 'wrong' });
+
+/** The codes and ids of the notices that stop a missing win of 40 for the round r. */
+async function noticesOfSettle(player) {
+  const { last_seq: seq } = await roundOf(player);
+  const { notices } = await settle(player, 'r', '40', { if_seq: seq, dry_run: true, seen: '' });
+  return notices.filter(({ stops }) => stops).map(({ code, id }) => [code, id]);
+}
+
+test('a win under another round settles its bet, and stays in the round of that bet once voided', async () => {
+  const player = await newPlayer();
+  const [first, second] = [await play('bets', player, '10'), await play('bets', player, '5')];
+  const { id } = await play('wins', player, '40', { round: 'other', bet: second.id });
+  assert.deepEqual(await stuckOf(player), [10]);
+  await play('wins', player, '0', { round: 'other', bet: first.id });
+  assert.deepEqual([await stuckOf(player), (await roundOf(player)).lifecycle], [[], 'settled']);
+
+  await voidEntry(id);
+  const round = await roundOf(player);
+  assert.deepEqual([await stuckOf(player), round.lifecycle, Number(round.won)], [[5], 'waiting', 0]);
+  assert.deepEqual([round.wins_elsewhere.find((win) => win.id === id).lifecycle, round.voids.map(({ original }) => original)], ['reversed', [id]]);
+  assert.deepEqual(await noticesOfSettle(player), [['by_hand', `${id}:void`]]);
+});
+
+test('an equal win under another round stops a missing win, unless it has a bet of its own', async () => {
+  const player = await newPlayer();
+  await play('wins', player, '40', { round: 'before' });
+  await play('bets', player, '10');
+  await play('bets', player, '10', { round: 'next' });
+  await play('wins', player, '40', { round: 'next' });
+  assert.deepEqual(await noticesOfSettle(player), []);
+  const { id } = await play('wins', player, '40', { round: 'other' });
+  const spins = Array.from({ length: 250 }, () => ({ type: 'bet', ...money(player, '0.01') }));
+  await send('provider', 'batches', { transactions: spins });
+  assert.deepEqual(await noticesOfSettle(player), [['same_amount', id]]);
+});
+
+test('a void can be looked up after its provider has tried to roll it back', async () => {
+  const player = await newPlayer();
+  const { id } = await voidEntry((await play('bets', player, '10')).id);
+  await send('provider', 'rollbacks', money(player, undefined, { original: id }));
+  assert.equal((await read(`transactions/${id}`)).reason, 'wrong');
+  assert.equal((await read(`transactions/${id}?provider=demo`)).reason, 'wrong');
+});
+
+test('a resettlement is listed with the debt that it leaves', async () => {
+  for (const [anew, debts] of [['300', [200]], ['600', []]]) {
+    const player = await newPlayer();
+    const { id } = await play('wins', player, '500');
+    await play('bets', player, '600', { round: 'spent' });
+    await correct(player, id, anew);
+    assert.deepEqual(await listedAs(player, 'debt'), debts);
+    await play('wins', player, '50', { round: 'spent' });
+    assert.deepEqual(await listedAs(player, 'debt'), debts);
+  }
+});
+
+test('under settlement once, a settled line leaves the other lines of its round open', async () => {
+  await cluster.ctlOk('provider', 'add', 'book', '--settlement', 'once', '--require-session', 'no');
+  const [player, key] = [await newPlayer(), await cluster.addKey('book', 'provider')];
+  const lines = Array.from({ length: 11 }, () => money(player, '2', { round: 'r' }));
+  await send(key, 'batches', { transactions: lines.map((line) => ({ type: 'bet', ...line })) });
+  const state = async () => {
+    const { lifecycle, transactions } = await roundOf(player, 'book');
+    return [lifecycle, transactions.filter((each) => each.lifecycle === 'open').length, await stuckOf(player)];
+  };
+  const { id: original } = await send(key, 'wins', money(player, '7', { round: 'r', bet: lines[0].id }));
+  assert.deepEqual(await state(), ['waiting', 10, [20]]);
+  await send(key, 'rollbacks', money(player, undefined, { original }));
+  assert.deepEqual(await state(), ['waiting', 11, [22]]);
+  await send(key, 'rounds/r/close', { id: unique('t'), player });
+  assert.deepEqual(await state(), ['closed', 0, []]);
 });

@@ -63,6 +63,7 @@ const ACCESS = {
     POST /v1/unallocated/{id}/refund
     POST /v1/kept-events/{id}/dismiss
     POST /v1/corrections
+    POST /v1/exceptions/{seq}/resolve
     POST /v1/imports/players
     POST /v1/imports/transactions
     POST /v1/players

@@ -9,6 +9,8 @@
  *
  * Two events can report the same lost money, so refunds have PAYMENT_CAPPED. After a payment of 100
  * and a refund of 30, a failed capture of 100 takes only 70. */
+#include <stdio.h>
+
 #include "api/codec/body.h"
 #include "api/dialect/dialect.h"
 #include "api/dialect/game_list.h"
@@ -329,6 +331,17 @@ static const struct dialect_route routes[] = {
 
 #define ITEM "notificationItems.NotificationRequestItem."
 
+/* A second chargeback could get Stripe's suffix. */
+static bool is_other_name(enum command_type type, struct slice id,
+                          char right[static DIALECT_ADVICE_MAX])
+{
+    if (type != COMMAND_CHARGEBACK || !foreign_id_strip(&id, slice_of("2"))) {
+        return false;
+    }
+    snprintf(right, DIALECT_ADVICE_MAX, "%.*s:second", (int)id.len, id.base);
+    return true;
+}
+
 const struct dialect adyen_dialect = {
     .name = "adyen",
     .role = ROLE_GATEWAY,
@@ -343,6 +356,7 @@ const struct dialect adyen_dialect = {
                     .others = ITEM "eventCode," ITEM "amount.value," ITEM "amount.currency," ITEM
                                    "success,live"},
     .statement = {.id_of = listed_id},
+    .is_other_name = is_other_name,
     .decode = body_parse_foreign,
     .authenticate = authenticate,
     .reject = reject,

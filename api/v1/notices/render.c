@@ -26,6 +26,9 @@ static void write_notice(struct writer *w, const struct notice *n, bool may_read
     }
     writer_put_given(w, "reason", slice_of(n->reason));
     writer_put_given(w, "id", slice_of(n->id));
+    if (n->seq != 0) {
+        writer_put_u64(w, "seq", n->seq);
+    }
     if (n->link != NULL) {
         writer_put_string(w, n->link, n->owner);
     }

@@ -1,9 +1,9 @@
 /* Finds what an approved request has posted; posted.h has the contract.
  *
  * An approval stores only the seq of its last entry, so the figures are summed from the ledger on
- * each read. They are the net changes of the player's cash, bonus funds and debt, and the amount
- * written off, for each currency. They cover only the entries that the approval booked, and so do
- * not change if those entries are reversed later.
+ * each read. They are the net changes of the player's cash, bonus funds and debt, and the amounts
+ * written off and released, for each currency. They cover only the entries that the approval
+ * booked, and so do not change if those entries are reversed later.
  *
  * A bonus that had expired is booked with the player's next entry, which may be this request's. It
  * is left out, because the request did not end it. */
@@ -15,10 +15,10 @@
 #include "api/v1/render.h"
 #include "statemachine/types/staff/effects.h"
 
-enum { FIRST_READ = 8 }; /* only the void of a round books more entries than these */
+enum { FIRST_READ = 8 }; /* few requests book more entries than these */
 
 struct total {
-    wide_sum cash_minor, bonus_minor, debt_minor, written_off_minor;
+    wide_sum cash_minor, bonus_minor, debt_minor, written_off_minor, released_minor;
     char currency[CURRENCY_CODE_MAX + 1];
     uint8_t scale;
 };
@@ -51,6 +51,7 @@ static void add_record(struct totals *totals, const struct record *r)
     t->bonus_minor += record_credit_to(r, ACCOUNT_BONUS, NULL);
     t->debt_minor -= record_credit_to(r, ACCOUNT_DEBT, NULL);
     t->written_off_minor -= record_credit_to(r, ACCOUNT_HOUSE, "shortfall");
+    t->released_minor += r->type == COMMAND_WIN_RELEASE ? r->requested_minor : 0;
 }
 
 /* Sums the request's entries. One command books all of them, so they are adjacent in the player's
@@ -106,6 +107,9 @@ void posted_write(struct exchange *x, const struct decoded_approval *request)
         render_put_money(w, "bonus", t->bonus_minor, t->scale);
         render_put_money(w, "debt", t->debt_minor, t->scale);
         render_put_money(w, "written_off", t->written_off_minor, t->scale);
+        if (t->released_minor != 0) {
+            render_put_money(w, "released", t->released_minor, t->scale);
+        }
         writer_close_map(w);
     }
     writer_close_list(w);

@@ -379,8 +379,11 @@ static int transaction(struct ctl *ctl, char **args, int n_args)
 static int round_show(struct ctl *ctl, char **args, int n_args)
 {
     static const char *const void_columns[] = {"at", "original", "amount", "actor", "reason", NULL};
+    static const char *const row_columns[] = {"seq", "id", "amount", NULL};
     static const struct table tables[TABLES_MAX] = {{"transactions", related_columns},
-                                                    {"voids", void_columns}};
+                                                    {"wins_elsewhere", related_columns},
+                                                    {"voids", void_columns},
+                                                    {"after_void", row_columns}};
     char path[CTL_PATH_MAX];
 
     (void)n_args;

@@ -35,6 +35,9 @@ export const funded = [player, deposit];
 
 export const bet = post('provider', 'bets', money('@-bet', '2', { round: '@-round' }), ({ seq }) => ({ seq }));
 export const heldWin = post('provider', 'wins', money('@-held', '5000', { round: '@-big' }));
+/** The bet is voided, and then wins 5. */
+export const afterVoid = [bet, post('platform', 'transactions/@-bet/void', { provider: 'demo', player: '@', reason }),
+  post('provider', 'wins', money('@-late', '5', { round: '@-round', bet: '@-bet' }), ({ seq }) => ({ seq }))];
 export const SETTLE = money('@-settle', '5', { provider: 'demo', reason, if_seq: '{seq}' });
 export const settle = post('platform', 'rounds/@-round/settle', SETTLE);
 export const session = post('platform', 'sessions', { player: '@', provider: 'demo', game: 'slot-a' }, ({ id, token }) => ({ session: id, token }));

@@ -106,9 +106,9 @@ test('a secret rotates with an overlap, which a repeated rotation keeps', async 
   await everyNodeAnswers(third, w, undefined);
 });
 
-for (const level of [9, 10]) {
+for (const level of [9, 11]) {
   test(`a second rotation during an overlap is refused, at level ${level}`, async (t) => {
-    const own = level === 10 ? cluster : await startCluster({ level9: true });
+    const own = level === 11 ? cluster : await startCluster({ level9: true });
     if (own !== cluster) t.after(() => own.stop());
     const live = await new Beexar(own).create();
     const [typo, right] = [new Beexar(own, live.id), new Beexar(own, live.id)];

@@ -34,7 +34,7 @@ async function open(options, offsetS) {
 
 const [now, old] = await Promise.all([open(), open({ level9: true })]);
 
-for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }] of [[10, now], [9, old]]) {
+for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }] of [[11, now], [9, old]]) {
   test(`level ${level}: seen holds for one reader, amount and set of notices, and is audited`, async () => {
     const player = await newPlayer();
     await send('ben', 'corrections', correction(player, '50'));
@@ -54,6 +54,24 @@ for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }]
     const { actions } = await read('audit?limit=1000');
     assert.deepEqual(actions.filter(({ call, subject }) => call === 'notices_seen' && subject === player).map(({ detail }) => detail),
       [`notices=by_hand operation=correction id=${request.id} player=${player} provider=anna`]);
+  });
+
+  test(`level ${level}: a freeze is shown with its author and reason, to a key that may read them`, async () => {
+    const player = await newPlayer();
+    await update(player, { frozen: true, reason: 'stolen card' });
+    await update(player, { reminder_s: 60, reason: 'asked for' });
+    const [notice] = (await post('anna', 'corrections', correction(player, '5'))).body.notices;
+    assert.deepEqual([notice.text, notice.reason], ['The player is frozen. office has frozen the account.', 'stolen card']);
+    const blind = await addStaff(cluster, unique('blind'), { scopes: ['corrections'] });
+    assert.deepEqual((await post(blind, 'corrections', correction(player, '5'))).body.notices,
+      [{ code: 'restricted', stops: true, text: 'The player is frozen.' }]);
+  });
+
+  test(`level ${level}: an equal entry of any type stops a correction that goes the same way`, async () => {
+    const player = await newPlayer('300');
+    await send('gateway', 'chargebacks', { ...payment(player, '100'), original: `${player}-deposit` });
+    assert.deepEqual(codesOf(await post('anna', 'corrections', correction(player, '-100'))), ['same_amount']);
+    assert.equal(outcome(await post('anna', 'corrections', correction(player, '100'))), 200);
   });
 
   test(`level ${level}: a key without scopes is judged only if it sends seen`, async () => {
@@ -127,14 +145,14 @@ for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }]
     const round = await read(`rounds/r?provider=demo&player=${player}`);
     assert.deepEqual([Number(round.won), round.lifecycle, round.wins_elsewhere.map(({ id }) => id)], [30, 'settled', [win.id]]);
     const settle = { ...correction(player, '30'), provider: 'demo', total_win: '30', if_seq: round.last_seq };
-    assert.equal(outcome(await post('anna', 'rounds/r/settle', settle)), level === 10 ? 'already_settled' : 'notices');
+    assert.equal(outcome(await post('anna', 'rounds/r/settle', settle)), level > 9 ? 'already_settled' : 'notices');
   });
 
-  test(`level ${level}: a requester ${level === 10 ? 'can' : 'cannot'} take a request back`, async () => {
+  test(`level ${level}: a requester ${level > 9 ? 'can' : 'cannot'} take a request back`, async () => {
     const [player, junior, other] = await Promise.all([newPlayer(), ...[1, 2].map(() => hire(cluster, '0', { scopes: ['corrections'] }))]);
     const id = await junior.ask('corrections', correction(player, '500'));
     assert.equal(outcome(await other.reject(id)), 'forbidden');
-    assert.equal(outcome(await junior.reject(id)), level === 10 ? 200 : 'forbidden');
+    assert.equal(outcome(await junior.reject(id)), level > 9 ? 200 : 'forbidden');
   });
 }
 
@@ -288,7 +306,7 @@ test('a refunded payment stops a correction for a week, also across the raise', 
   await assertStopped(later, true);
 });
 
-for (const [level, { cluster, newPlayer, post, update }, hundreds] of [[10, now, 21], [9, old, 11]]) {
+for (const [level, { cluster, newPlayer, post, update }, hundreds] of [[11, now, 21], [9, old, 11]]) {
   test(`level ${level}: a refunded payment is found behind more refunds than one query reads`, async () => {
     const [player, till] = await Promise.all([newPlayer(), new Stripe(cluster, 'till').create()]);
     await update(player, { frozen: true });

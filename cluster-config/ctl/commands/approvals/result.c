@@ -3,8 +3,9 @@
  * The figures of a pending request come from a dry run, which changes nothing and binds nobody: if
  * the player bets before the approval, the effect can differ. The figures of an approved request
  * come from what it posted. They give the net change of the player's cash, bonus and held money,
- * less new debt. Withdrawals get no such sum, because it would mislead: a payout of 30 does not
- * take 30 from the player. */
+ * less new debt. Held money that is released counts as a gain: the release of 800 that takes a
+ * stake of 50 again gives 750. Withdrawals get no such sum, because it would mislead: a payout of
+ * 30 does not take 30 from the player. */
 #include "cluster-config/ctl/commands/approvals/result.h"
 
 #include <stdckdint.h>
@@ -54,6 +55,7 @@ static bool is_told_by_sums(const json_t *approval)
     static const char *const types[] = {"void",
                                         "round_void",
                                         "win_release",
+                                        "resolve",
                                         "settle",
                                         "correction",
                                         "bonus_grant",
@@ -123,13 +125,40 @@ static bool changes_nothing(const json_t *change)
     return lost.minor == 0 && net_of(change).minor == 0;
 }
 
-/* A held win is in the balance already, so its release adds up to zero. */
-static json_t *describe_release(const json_t *approval, bool is_posted)
+/* What the request frees of held wins. A preview shows that as a fall of the held money. */
+static struct amount released_by(const json_t *approval, const json_t *change)
 {
-    const json_t *value = json_array_get(json_object_get(approval, "amounts"), 0);
+    const json_t *operation = json_object_get(approval, "operation");
+    struct amount released = {0};
 
-    return json_sprintf("%s a held win of %s %s to the player", is_posted ? "released" : "releases",
-                        ctl_text(value, "amount"), ctl_text(value, "currency"));
+    if (is_of_type(approval, "win_release") ||
+        (is_of_type(approval, "resolve") && !ctl_text_is(operation, "version", "casino"))) {
+        add_member(&released, 1, change, "released");
+        add_member(&released, -1, change, "held");
+    }
+    return released;
+}
+
+/* A held win is in the balance already, so the net change has only what moves beside it. */
+static json_t *describe_release(const json_t *change, struct amount released, bool is_posted)
+{
+    const char *currency = ctl_text(change, "currency");
+    const char *releases = is_posted ? "released" : "releases";
+    const struct amount net = net_of(change);
+    struct amount gain = released;
+    char texts[3][AMOUNT_TEXT_MAX];
+
+    if (net.minor == 0 || ckd_add(&gain.minor, released.minor, net.minor)) {
+        return json_sprintf("%s a held win of %s %s to the player", releases,
+                            unsigned_text(released, texts[0]), currency);
+    }
+    const char *gives = is_posted ? "gave" : "gives", *takes = is_posted ? "took" : "takes";
+
+    return json_sprintf("%s %s %s %s the player: %s %s %s, and %s %s %s back",
+                        gain.minor < 0 ? takes : gives, unsigned_text(gain, texts[0]), currency,
+                        gain.minor < 0 ? "from" : "to", releases, unsigned_text(released, texts[1]),
+                        currency, net.minor < 0 ? takes : gives, unsigned_text(net, texts[2]),
+                        currency);
 }
 
 /* Held money is in the balance already, so a cancellation adds up to zero too. */
@@ -173,19 +202,20 @@ static json_t *describe_changes(const json_t *approval, const json_t *changes, b
     }
     json_array_foreach(changes, i, each)
     {
-        if (changes_nothing(each)) {
+        const struct amount released = released_by(approval, each);
+
+        if (released.minor <= 0 && changes_nothing(each)) {
             continue;
         }
-        json_t *earlier = all, *own = describe_change(each, is_posted);
+        json_t *earlier = all;
+        json_t *own = released.minor > 0 ? describe_release(each, released, is_posted)
+                                         : describe_change(each, is_posted);
 
         all = earlier == NULL
                   ? json_incref(own)
                   : json_sprintf("%s; %s", json_string_value(earlier), json_string_value(own));
         json_decref(earlier);
         json_decref(own);
-    }
-    if (all == NULL && json_array_size(changes) > 0 && is_of_type(approval, "win_release")) {
-        return describe_release(approval, is_posted);
     }
     return all != NULL ? all : json_string("no money enters or leaves the player's account");
 }

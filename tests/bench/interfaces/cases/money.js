@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 
 import { alike, api, ctl } from '../case.js';
 import {
-  approval, bet, BONUS, bonus, FREE_ROUNDS, freeRounds, funded, GRANT, grant, heldWin, keptEvent, money, post, reason, SETTLE, settle, unallocated, withdrawal,
+  afterVoid, approval, bet, BONUS, bonus, FREE_ROUNDS, freeRounds, funded, GRANT, grant, heldWin, keptEvent, money, post, reason, SETTLE, settle, unallocated, withdrawal,
 } from '../situations.js';
 
 const BATCH = 1000;
@@ -60,6 +60,9 @@ export default [
     api('POST /v1/approvals/{approval}/reject', { body: { reason } }), ctl('approval reject {approval} --reason Ticket-7')),
   alike(makes('"available":"5100.00000"', 'boss', heldWin),
     api('POST /v1/wins/@-held/release', { body: OF_DEMO }), ctl('held-win release @-held --provider demo --reason Ticket-7')),
+  alike(leaves(103, 'boss', ...afterVoid),
+    api('POST /v1/exceptions/{seq}/resolve', { body: { id: '@-late', player: '@', version: 'provider', reason } }),
+    ctl('exception resolve {seq} provider --id @-late --player @ --reason Ticket-7')),
   alike(leaves(100, 'boss', bet),
     api('POST /v1/transactions/@-bet/void', { body: OF_DEMO }), ctl('transaction void @-bet --provider demo --reason Ticket-7'),
     api('POST /v1/rounds/@-round/void', { body: { id: '@-v', ...OF_DEMO } }), ctl('round void @-v @-round --provider demo --player @ --reason Ticket-7')),

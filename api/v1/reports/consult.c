@@ -1,0 +1,108 @@
+/* Reads one shard's exceptions for another handler; consult.h has the contract.
+ *
+ * The rows come from where GET /v1/reports/exceptions gets them (handler.c): this node's read
+ * model, a deputy, or a node of the other shard. That code takes the request from an exchange, so
+ * it gets a copy of the caller's, which asks for the report and writes no response. */
+#include "api/v1/reports/consult.h"
+
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "api/request/submit.h"
+#include "api/v1/reports/output.h"
+#include "consensus/os/system_clock.h"
+#include "statemachine/base/alloc.h"
+
+struct job {
+    struct exchange x;
+    struct report_request request;
+    struct report_run run;
+};
+
+static const char *interruption(const void *context)
+{
+    const struct report_run *run = context;
+
+    return time_steady_us() > run->deadline_us ? "the time limit has passed" : NULL;
+}
+
+static int add_row(void *table, const struct report_row *row)
+{
+    report_table_add_row(table, row);
+    return 0;
+}
+
+static int read_own_model(struct report_run *run, struct report_table *table)
+{
+    const struct reports *reports = run->backend;
+    struct ticket *held;
+    struct answer head;
+
+    if (reads_ask(run->x, TICKET_QUERY, &(struct query){.type = QUERY_HEAD}, &held, &head) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    if (reports->open(reports->impl, &head.seq, run->x->timeout_ms, &run->snapshot, &run->fault) !=
+        REPORTS_OK) {
+        return -1;
+    }
+    const int rc = reports->read(run->snapshot, &run->request->query, table, &run->fault);
+
+    reports->close(run->snapshot);
+    return rc;
+}
+
+static enum consultation read_rows(struct report_run *run, unsigned shard,
+                                   struct report_table *table)
+{
+    const bool is_own = shard == SHARD_LOCAL || shard == report_own_shard(run);
+
+    run->has_deputy = is_own && deputy_find(run->x->api, &run->deputy);
+    if (is_own && !run->has_deputy && run->backend == NULL) {
+        return run->deputy.expected ? CONSULT_FAILED : CONSULT_NO_REPORT;
+    }
+    if ((!is_own || run->has_deputy) &&
+        report_fetch_part(run, is_own ? report_own_shard(run) : shard) != 0) {
+        return CONSULT_FAILED;
+    }
+    const int rc = is_own && !run->has_deputy ? read_own_model(run, table)
+                                              : report_merge_parts(run, add_row, table);
+
+    report_table_finish(table);
+    return rc == 0 ? CONSULTED : CONSULT_FAILED;
+}
+
+enum consultation report_consult(const struct exchange *x, unsigned shard, const char *query,
+                                 unsigned wait_ms, struct report_table *table)
+{
+    struct job *job = xcalloc(1, sizeof *job);
+    struct exchange *asked = &job->x;
+
+    *asked = *x;
+    asked->method = "GET";
+    asked->path = "/v1/reports/exceptions";
+    asked->query = query;
+    asked->headers = (struct request_headers){.accept = PART_MEDIA_TYPE};
+    asked->body = slice_of("");
+    asked->who.rights = (struct rights){0};
+    asked->shard = SHARD_LOCAL;
+    asked->timeout_ms = MIN(x->timeout_ms, wait_ms);
+    job->run = (struct report_run){
+        .request = &job->request,
+        .backend = x->api->reports,
+        .x = asked,
+        .interruption = interruption,
+        .deadline_us = time_steady_us() + asked->timeout_ms * UINT64_C(1000),
+    };
+    const int rc = report_request_read(asked, "exceptions", &job->request);
+
+    job->request.query.interruption = interruption;
+    job->request.query.context = &job->run;
+    report_table_init(table, slice_of(""), MAX(job->request.limit, 1));
+    const enum consultation result = rc == 0 ? read_rows(&job->run, shard, table) : CONSULT_FAILED;
+
+    report_close_parts(&job->run);
+    report_request_release(&job->request);
+    free(job);
+    return result;
+}
