@@ -115,9 +115,9 @@ static int wait_whole(struct ctl *ctl, struct ctl_view *v)
 static int check_age(const struct ctl_view *v)
 {
     const char *remedy =
-        "so no node was restarted. First upgrade to " FLORIN_OLDEST_PEER " and run `florinctl "
-        "cluster upgrade`, both with that release's florinctl. Or take a backup, stop every node, "
-        "install this release, and start them";
+        "so no node was restarted. First upgrade to " FLORIN_OLDEST_PEER ", with that release's "
+        "florinctl and manual. Or take a backup, stop every node, install this release, and start "
+        "them; see docs/operating/old-data.md";
     json_t *member;
     size_t i;
 

@@ -34,6 +34,7 @@
  * counting hosts for reports. Its other hosts join as standbys, as does any host that install adds
  * later. An archiver that is configured but disabled stays disabled, because a failover disables it
  * on purpose. */
+#define _GNU_SOURCE /* strverscmp */
 #include "cluster-config/ctl/deployment/plan.h"
 
 #include <stdlib.h>
@@ -395,6 +396,29 @@ static void plan_replacement(struct planner *p, struct shard *s, const struct ho
     }
 }
 
+/* Once a host has the new package, any restart would cut its node off from older members. */
+static void check_age(struct planner *p, const struct shard *s)
+{
+    if (s->leader->feature_level < FEATURE_LEVEL_MIN) {
+        say(p->refusals,
+            "The shard %s is below feature level %d, so it cannot be upgraded one host at a time. "
+            "See docs/operating/old-data.md.",
+            s->id, FEATURE_LEVEL_MIN);
+        return;
+    }
+    for (size_t i = 0; i < s->leader->n_members; i++) {
+        const char *version = s->leader->members[i].version;
+
+        if (version[0] != '\0' && strverscmp(version, FLORIN_OLDEST_PEER) < 0) {
+            say(p->refusals,
+                "The shard %s has a node of version %s. First upgrade to " FLORIN_OLDEST_PEER
+                ", with that release's playbooks and florinctl.",
+                s->id, version);
+            return;
+        }
+    }
+}
+
 static void plan_running(struct planner *p, struct shard *s)
 {
     const char *lost = p->facts->lost_host, *new = p->facts->new_host;
@@ -403,12 +427,8 @@ static void plan_running(struct planner *p, struct shard *s)
         say(p->refusals, "No node of the shard " HOME " has listed the shards. Try again, and see "
                          "`florinctl shard list`.");
     }
-    if (strcmp(p->facts->action, "upgrade") == 0 && s->leader->feature_level < FEATURE_LEVEL_MIN) {
-        say(p->refusals,
-            "The shard %s is below feature level %d, so it cannot be upgraded one host at a time. "
-            "First upgrade to " FLORIN_OLDEST_PEER " and raise the level, with that release's "
-            "playbooks and florinctl.",
-            s->id, FEATURE_LEVEL_MIN);
+    if (strcmp(p->facts->action, "upgrade") == 0) {
+        check_age(p, s);
     }
     for (size_t i = 0; i < s->leader->n_members; i++) {
         const struct member_facts *member = &s->leader->members[i];

@@ -82,6 +82,7 @@ static struct leader_facts read_leader(const json_t *view)
         leader.members[i] = (struct member_facts){.id = number(member, "id"),
                                                   .address = ctl_text(member, "address"),
                                                   .role = ctl_text(member, "role"),
+                                                  .version = ctl_text(member, "version"),
                                                   .is_connected = flag(member, "connected")};
     }
     return leader;

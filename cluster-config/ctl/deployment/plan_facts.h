@@ -37,6 +37,7 @@ struct host_facts {
 struct member_facts {
     json_int_t id;
     const char *address, *role;
+    const char *version; /* "" if the leader has not heard it */
     bool is_connected;
 };
 

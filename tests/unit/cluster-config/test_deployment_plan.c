@@ -417,7 +417,7 @@ static void no_shard_is_added_during_an_upgrade(void **state)
            HOST(NODE) EU("q", "b") EU("r", "b") EU("s", "b"), "Finish the upgrade");
 }
 
-static void a_shard_below_level_9_is_not_upgraded(void **state)
+static void a_shard_that_is_too_old_is_not_upgraded(void **state)
 {
     (void)state;
     expect("upgrade",
@@ -426,7 +426,11 @@ static void a_shard_below_level_9_is_not_upgraded(void **state)
            HOST(NODE ",'enabled':true"), "is below feature level 9");
     expect("upgrade",
            HOME("{'state':'leader','node':1,'feature_level':9,'members':[{'id':1,'address':'h:7001'"
-                "}]}"),
+                ",'version':'1.2.0'}]}"),
+           HOST(NODE ",'enabled':true"), "has a node of version 1.2.0. First upgrade to 2.0.0");
+    expect("upgrade",
+           HOME("{'state':'leader','node':1,'feature_level':9,'members':[{'id':1,'address':'h:7001'"
+                ",'version':'2.0.0'}]}"),
            HOST(NODE ",'enabled':true"), "\"refusals\":[]");
 }
 
@@ -590,7 +594,7 @@ int main(void)
         cmocka_unit_test(a_missing_list_of_shards_is_refused),
         cmocka_unit_test(a_listed_shard_is_not_founded_again),
         cmocka_unit_test(no_shard_is_added_during_an_upgrade),
-        cmocka_unit_test(a_shard_below_level_9_is_not_upgraded),
+        cmocka_unit_test(a_shard_that_is_too_old_is_not_upgraded),
         cmocka_unit_test(an_enabled_founder_with_an_empty_disk_has_run),
         cmocka_unit_test(a_host_that_does_not_say_whether_it_has_data_is_not_formatted),
         cmocka_unit_test(adoption_takes_nothing_from_clients),

@@ -133,11 +133,11 @@ static void test_a_peer_of_an_earlier_release_is_ignored(void **state)
     (void)state;
     hear_status(h); /* 0.1.0 advertises nothing */
     assert_int_equal(driver_leader(h->replica->driver), 0);
-    follow(h, FEATURE_LEVEL_9, "1.1.0");
+    follow(h, FEATURE_LEVEL_9, "1.2.0");
     assert_int_equal(driver_leader(h->replica->driver), 0);
     assert_false(replica_copying(h->replica, 2));
     assert_int_equal(sent(h, FRAME_RAFT), 0);
-    follow(h, FEATURE_LEVEL_9, "1.10.0");
+    follow(h, FEATURE_LEVEL_10, "10.0.0");
     assert_int_equal(driver_leader(h->replica->driver), 2);
     host_free(h);
 }
