@@ -2,7 +2,7 @@
  * `ledger compare` (ledger_tail.c).
  *
  * The ledgers' common beginning is passed over, and the rest is sorted in temporary files. So only
- * the differences take memory. One thread. */
+ * the differences and the entries that close a row take memory. One thread. */
 #ifndef FLORIN_CTL_LEDGER_EFFECTS_H
 #define FLORIN_CTL_LEDGER_EFFECTS_H
 
@@ -13,9 +13,10 @@
 
 /* Starts as all zeros. */
 struct ledger_effects {
-    struct sorter *sorter; /* NULL while the ledgers are equal */
-    uint64_t position;
+    struct sorter *sorter;     /* NULL while the ledgers are equal */
     struct bytes told, booked; /* of the current entries */
+    struct bytes closings;     /* the effects that close a row of the exceptions report */
+    json_t *row_ids; /* the id of each such row, or null, by the row's order; NULL without one */
 };
 
 /* Takes the next entry of each ledger, or NULL for a ledger that has ended. 0 or -1. */

@@ -9,6 +9,9 @@
  *    resend      only the file has the transaction, so its sender must send it again
  *    correct     both have the transaction, with different results or postings
  *    reconcile   only the continuing ledger has the transaction
+ *    decide      staff must look at the case again. The continuing ledger lacks a void, a release,
+ *                the closing of a row of the exceptions report, or a rejection that has such a row.
+ *                Or the ledgers have different decisions, or only one of them holds a credit
  *
  * Transactions are matched by type, sender, id and player, because their seqs may differ.
  * ledger_effects.h does that. */
@@ -163,8 +166,9 @@ static int read_both(struct ctl *ctl, struct saved *told, struct ledger_effects 
 static int show_differences(struct ctl *ctl, struct ledger_effects *effects, json_int_t first,
                             json_int_t n_equal)
 {
-    static const char *const columns[] = {"action",   "type",      "sender", "id",     "player",
-                                          "currency", "requested", "told",   "booked", NULL};
+    static const char *const columns[] = {"action", "type",     "sender",    "id",
+                                          "player", "currency", "requested", "told",
+                                          "booked", "row",      NULL};
     struct fault fault;
     json_t *rows = ledger_effects_differences(effects, &fault);
 
