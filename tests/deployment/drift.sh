@@ -41,7 +41,7 @@ move_to_this_version() {
     node_pids | diff "$work/pids" - || fail "install restarted a node"
     operator 'grep -q localhost:9093 secrets/prometheus.yml' || fail "prometheus.yml names no Alertmanager"
     doctor_is_content
-    operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
+    operator 'florinctl cluster upgrade --yes' >/dev/null
 }
 
 # needrestart evaluates its configuration as Perl, and matches each unit against these keys.

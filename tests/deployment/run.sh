@@ -22,13 +22,13 @@
 #       for. Both must then restore the site onto bare hosts. One restore is killed in its closing
 #       install, and its repeat must refuse after the old hosts have taken bets.
 #   ONLY=old_secrets
-#       installs a site with the package and playbooks of 1.2.0, and upgrades it. With the secrets
-#       that 1.2.0 wrote, it gives a drill up and repeats it, and restores the site onto bare hosts.
+#       installs a site with the package and playbooks of 2.0.0, and upgrades it. With the secrets
+#       that 2.0.0 wrote, it gives a drill up and repeats it, and restores the site onto bare hosts.
 #   ONLY=old_hosts
 #       installs the same site, and upgrades only the workstation. It drills the site, and restores
-#       it in place, on the hosts that still have 1.2.0.
+#       it in place, on the hosts that still have 2.0.0.
 #   ONLY=years
-#       follows the manual over a site's years, on bookworm. It upgrades a site of 1.2.0, goes
+#       follows the manual over a site's years, on bookworm. It upgrades a site of 2.0.0, goes
 #       back once, replaces a host and the CA, renews the public certificate,
 #       adds a shard, moves a host to trixie, and drills.
 #   ONLY=recover

@@ -131,7 +131,7 @@ create_secrets_with_remote() {
     operator "mkdir -m 700 secrets; printf '%s\n' '[offsite]' 'type = webdav' 'url = http://$WORKSTATION:8080' >secrets/rclone.conf"
 }
 
-# The workstation has that release meanwhile, because its nodes refuse this florinctl's deposit.
+# The workstation has that release meanwhile, as that release's manual expects.
 set_up_by_hand() {
     local host jobs=()
     on "$WORKSTATION" 'dpkg -i /home/admin/old.deb' &>>"$work/apt.log"
@@ -181,11 +181,12 @@ step_adopt() {
 }
 
 step_upgrade() {
-    local level='florinctl --json cluster status | jq ".[0].feature_level"'
+    local level='florinctl --json cluster status | jq ".[0].feature_level"' before
+    before=$(operator "$level")
     play upgrade
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
-    [ "$(operator "$level")" = 9 ] || fail "the playbook raised the feature level"
-    operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
+    [ "$(operator "$level")" = "$before" ] || fail "the playbook raised the feature level"
+    operator 'florinctl cluster upgrade --yes' >/dev/null
 }
 
 add_hosts() { # SITE.SHARD...

@@ -42,7 +42,7 @@ step_go_back() {
     florin_package=../florin.deb
     write_inventory
     upgrade_hosts
-    operator 'florinctl cluster upgrade --yes --without-sessions games' >/dev/null
+    operator 'florinctl cluster upgrade --yes' >/dev/null
 }
 
 follow_ca_step() { # NUMBER

@@ -12,7 +12,7 @@ failover-model: $(EXPLORE) ## check the failover's decision in every state of sm
 
 TWO_WARM_SHARDS = $(INSTALL) warm-failover\#keep-a-warm-standby haproxy second-shard second-warm-shard warm-haproxy
 
-failover-test: $(EXPLORE) $(BINARIES) $(SITE) $(NPM_TOOLS) $(OLD_VOTERS:%=$(BUILD)/release-%/.built) ## explore the larger layouts, and fail real nodes over: SEEDS=1..20 OLD_VOTERS=1.2.0
+failover-test: $(EXPLORE) $(BINARIES) $(SITE) $(NPM_TOOLS) $(OLD_VOTERS:%=$(BUILD)/release-%/.built) ## explore the larger layouts, and fail real nodes over: SEEDS=1..20 OLD_VOTERS=2.0.0
 	@BUILD=$(BUILD) OLD_VOTERS=$(OLD_VOTERS) SEEDS=$(SEEDS) TEST_LIMIT=1800 TEST_JOBS=2 TEST_SHOW=1 tests/run.sh failover \
 	    "$(EXPLORE) five shards" "$(EXPLORE) three lies twice" $(wildcard tests/failover/*.test.js) \
 	    "$(RUNBOOKS) $(BUILD) $(TWO_WARM_SHARDS) first-site-dies warm-failover#fail-over first-site-returns warm-failover#return-after-a-failover warm-failover#switch-over second-failover warm-failover#return-after-a-failover"

@@ -375,12 +375,12 @@ END
     "${provider[@]}" bet "$(service)" &
     stream=$!
     more_bets
-    scrape florin-home-0 | grep '200$'
+    scrape florin-home-0 --oauth2-bearer "$(monitor_key)" | grep '200$'
 
     sed -i s/florin:previous/florin:1/ my.yaml
     guide upgrade
     wait_for "every node" kubectl wait --for condition=Ready pod/florin-home-{0,1,2}
-    ctl cluster upgrade --yes --without-sessions studio
+    ctl cluster upgrade --yes
     began=$(date +%s)
     more_bets
     for pod in florin-home-{0,1,2}; do

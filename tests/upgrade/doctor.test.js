@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { finds } from '../e2e/doctor/support.js';
 import { startCluster } from '../e2e/support/cluster.js';
 import { NEWEST_LEVEL, VERSION } from '../e2e/support/version.js';
-import { NEW, OLD, PREVIOUS, restartAs } from './support.js';
+import { NEW, OLD, PREVIOUS, PREVIOUS_LEVEL, restartAs } from './support.js';
 
 test('every check runs, and an unfinished upgrade is a warning', async (t) => {
   const cluster = await startCluster({ binary: OLD });
@@ -16,5 +16,5 @@ test('every check runs, and an unfinished upgrade is a warning', async (t) => {
   await restartAs(first, NEW);
   await finds(cluster, [new RegExp(`^warning version home: node . runs ${VERSION}, while others run ${PREVIOUS}`)], { usual });
   for (const node of [second, leader]) await restartAs(node, NEW);
-  await finds(cluster, [new RegExp(`^warning version home: the feature level is 9, and every member supports ${NEWEST_LEVEL}`)], { usual });
+  await finds(cluster, [new RegExp(`^warning version home: the feature level is ${PREVIOUS_LEVEL}, and every member supports ${NEWEST_LEVEL}`)], { usual });
 });

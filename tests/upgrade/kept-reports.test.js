@@ -11,16 +11,12 @@ import { seededRandom } from '../e2e/support/util.js';
 import { NEW, OLD, restartAs } from './support.js';
 
 const REPORTS = ['ggr', 'payments', 'liability', 'players', 'bonuses', 'journal', 'trial-balance', 'exceptions'];
-const ADDED_COLUMNS = { ggr: ['cash_revenue'], players: ['ggr', 'ngr'] };
 
 test('the upgrade and going back rebuild no report', async (t) => {
   const cluster = await startCluster({ nodes: 1, binary: OLD });
   t.after(() => cluster.stop());
   const [node] = cluster.nodes;
-  const readReports = () => Promise.all(REPORTS.map(async (name) => {
-    const rows = await allRows(node, name, { group_by: name === 'exceptions' ? '' : 'currency' });
-    return rows.map((row) => Object.fromEntries(Object.entries(row).filter(([column]) => !ADDED_COLUMNS[name]?.includes(column))));
-  }));
+  const readReports = () => Promise.all(REPORTS.map((name) => allRows(node, name, { group_by: name === 'exceptions' ? '' : 'currency' })));
   const traffic = new Traffic(cluster, seededRandom(1));
   await traffic.setUp();
   await traffic.useLevel2(Date.now);

@@ -14,7 +14,7 @@ import { BUILD, startCluster } from '../e2e/support/cluster.js';
 import { startShards } from '../e2e/support/shards.js';
 import { waitFor } from '../e2e/support/util.js';
 import { NEWEST_LEVEL } from '../e2e/support/version.js';
-import { assertExtends, NEW, OLD, oldCtl, PREVIOUS, until } from './support.js';
+import { assertExtends, NEW, OLD, oldCtl, PREVIOUS, PREVIOUS_LEVEL, until } from './support.js';
 import { runPass } from './workload.js';
 
 // The previous release's florinctl runs these.
@@ -172,7 +172,7 @@ test('a rolling upgrade', async (t) => {
   const ledger = await cluster.ledger();
   assertExtends(ledger.slice(0, oldLedger.length), oldLedger, 'ledger');
   for (const { seq, hash } of bets) assert.equal(ledger[seq - 1].hash, hash);
-  assertExtends(await read(), oldReads, 'reads', /^(title|detail|shortfall)$/);
+  assertExtends(await read(), oldReads, 'reads', /^(title|detail)$/);
 
   await cluster.ctlOk(...archive);
   const point = await verify(cluster, archive[1], '--identity', identity);
@@ -209,11 +209,11 @@ test('a rolling upgrade of two shards', async (t) => {
     assert.deepEqual(await rolling.exit, [0, null], rolling.said);
     await oldCtl(home, ...archive);
   };
-  const activate = (via) => via.ctl('cluster', 'upgrade', '--yes', '--without-sessions', 'demo', '--shard', 'home');
+  const activate = (via) => via.ctl('cluster', 'upgrade', '--yes', '--shard', 'home');
 
   await restart('home');
-  await waitFor('the refusal', async () => /Node \d of shard s2 runs version 1\.2\.0/.test((await activate(home)).stderr));
-  for (const node of site.nodes) await until(node, 'at level 9', (s) => s.feature_level === 9);
+  await waitFor('the refusal', async () => (await activate(home)).stderr.includes(`of shard s2 runs version ${PREVIOUS}`));
+  for (const node of site.nodes) await until(node, 'at the previous level', (s) => s.feature_level === PREVIOUS_LEVEL);
   await restart('s2');
   await waitFor('the upgrade', async () => (await activate(s2)).code === 0);
   for (const node of site.nodes) await until(node, 'at the newest level', (s) => s.feature_level === NEWEST_LEVEL);

@@ -1,9 +1,10 @@
-// A shard is restored from a backup that 1.2.0 took before the site was raised to level 10.
+// A shard is restored from a backup that the previous release took before the site was raised.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startSite } from '../e2e/shards/restoring.js';
 import { balance, bet } from '../e2e/shards/support.js';
+import { NEWEST_LEVEL } from '../e2e/support/version.js';
 import { NEW, OLD, restartAs, statusOf } from './support.js';
 
 const site = await startSite({ binary: OLD });
@@ -18,14 +19,14 @@ const backups = {};
 for (const shard of ['home', 's2']) await site.addPlayer(`of-${shard}`, shard, '100');
 for (const shard of ['home', 's2']) backups[shard] = await site.backUp(shard);
 for (const node of nodes) await restartAs(node, NEW);
-await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home', '--without-sessions', 'demo');
+await home.ctlOk('cluster', 'upgrade', '--yes', '--shard', 'home');
 
 for (const shard of ['s2', 'home']) {
   test(`the repair raises the restored ${shard} again, and its providers still need sessions`, async () => {
     const player = `of-${shard}`;
     await site.restore(shard, backups[shard]);
     await site.repair();
-    assert.deepEqual(await levels(), [10, 10, 10]);
+    assert.deepEqual(await levels(), nodes.map(() => NEWEST_LEVEL));
     assert.equal((await home.request(reels, 'POST', '/v1/bets', bet(player))).body.code, 'session_required');
     await home.ok('provider', 'POST', '/v1/bets', bet(player));
     assert.equal(await balance(home, player), 99);

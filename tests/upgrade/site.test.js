@@ -1,11 +1,9 @@
-// A site that was installed by hand follows the changelog's steps, under bets. It keeps its metrics
-// and its archive, and each step that it skips ends in an error that names the step.
+// A site that was installed by hand is upgraded under bets. It keeps its metrics and its archive.
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 
 import { background, follow, holds, uploadBy } from '../e2e/archive/support.js';
@@ -29,36 +27,27 @@ test('a site of the previous release keeps its monitoring and its archive', asyn
   await cluster.seed();
   await cluster.addPlayer('load', '1000000');
 
-  /** Each node's answer to Prometheus, which uses the HTTPS port. */
-  const scrape = (key) => Promise.all(cluster.nodes.map(async ({ port }) => {
-    const options = { ca: readFileSync(cluster.path('pki/ca.crt')), agent: false, headers: key && { authorization: `Bearer ${key}` } };
-    const [response] = await once(get(`https://127.0.0.1:${port + 20}/metrics`, options), 'response');
-    return { status: response.statusCode, body: await text(response) };
+  /** The status of each node's answer to Prometheus, which uses the HTTPS port. */
+  const statuses = (key) => Promise.all(cluster.nodes.map(async ({ port }) => {
+    const tls = { ca: readFileSync(cluster.path('pki/ca.crt')), agent: false, headers: { authorization: `Bearer ${key}` } };
+    const [response] = await once(get(`https://127.0.0.1:${port + 20}/metrics`, tls), 'response');
+    return response.resume().statusCode;
   }));
-  const statuses = async (key) => (await scrape(key)).map(({ status }) => status);
-  const readable = ['archive', 'archive', '--follow', '--upload-command', COPY];
-  const oldArchiver = background(join(OLD, '../florinctl'), readable, { env: cluster.env, cwd: cluster.dir });
+  const options = uploadBy(cluster, COPY);
+  const oldArchiver = background(join(OLD, '../florinctl'), ['archive', 'archive', '--follow', ...options], { env: cluster.env, cwd: cluster.dir });
   const stopLoad = startLoad(cluster);
   stops.push(oldArchiver.kill, stopLoad);
   await waitFor('the first base backup', () => oldArchiver.output.includes('took a base backup'));
-  assert.deepEqual(await statuses(), [200, 200, 200]);
 
   const { credential } = JSON.parse(await cluster.ctlOk('--json', 'key', 'add', 'prometheus', 'platform', '--service', '--scopes', 'none'));
-  await oldArchiver.kill();
-  const refused = await cluster.ctl(...readable);
-  assert.equal(refused.code, 2);
-  assert.match(refused.stderr, /add --recipient/);
-  stops.push(follow(cluster, 'archive', uploadBy(cluster, COPY)).kill);
   for (const node of cluster.nodes) {
     assert.deepEqual(await statuses(credential), [200, 200, 200]);
     await restartAs(node, NEW);
   }
-  await cluster.ctlOk('cluster', 'upgrade', '--yes', '--without-sessions', 'demo');
+  await oldArchiver.kill();
+  stops.push(follow(cluster, 'archive', options).kill);
+  await cluster.ctlOk('cluster', 'upgrade', '--yes');
   assert.deepEqual(await statuses(credential), [200, 200, 200]);
-  for (const { status, body } of await scrape()) {
-    assert.equal(status, 401);
-    assert.match(body, /florinctl key add prometheus/);
-  }
 
   const bets = await stopLoad();
   const ledger = await cluster.ledger();

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { createCluster } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 import { NEWEST_LEVEL } from '../e2e/support/version.js';
-import { NEW, OLD, PREVIOUS_TREE, statusOf, until } from './support.js';
+import { NEW, OLD, PREVIOUS_LEVEL, PREVIOUS_TREE, statusOf, until } from './support.js';
 
 /** Starts `first`, and the other founders once a leader has set the level. */
 async function assertLevel(cluster, first, level) {
@@ -30,11 +30,11 @@ test('a new cluster starts at the newest level while a founder is absent', async
   await assertLevel(cluster, cluster.nodes.slice(0, 2), NEWEST_LEVEL);
 });
 
-test('a new cluster with a founder of the previous release starts at level 9', async (t) => {
+test("a new cluster with a founder of the previous release starts at that release's level", async (t) => {
   const cluster = await createCluster({ nodes: 2 });
   t.after(() => cluster.stop());
   cluster.nodes[1].binary = OLD;
-  await assertLevel(cluster, cluster.nodes, 9);
+  await assertLevel(cluster, cluster.nodes, PREVIOUS_LEVEL);
 });
 
 test('the sample configs of the previous release are accepted, also with their defaults spelled out', async (t) => {

@@ -8,6 +8,7 @@ import { BUILD } from '../e2e/support/cluster.js';
 import { run, waitFor } from '../e2e/support/util.js';
 
 export const PREVIOUS = '2.0.0';
+export const PREVIOUS_LEVEL = 10;
 export const PREVIOUS_TREE = join(BUILD, `release-${PREVIOUS}`);
 export const OLD = join(PREVIOUS_TREE, 'build/florind');
 export const NEW = join(BUILD, 'florind');
