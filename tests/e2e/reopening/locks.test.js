@@ -81,9 +81,7 @@ test('opening locks each listed player who has had a bonus, once', async (t) => 
   await assertFails(finance('correction', 'add', 'too-much', 'cem', 'EUR', '-501', '--reason', 'order'), /insufficient_funds/);
   assert.equal((await finance('correction', 'add', 'order', 'cem', 'EUR', '-100', '--reason', 'order')).code, 0);
   await assertFails(finance('player', 'unlock-withdrawals', 'cem'), /scope.* players/);
-  const forfeit = (...more) => supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order', ...more);
-  const [, seen] = /finance has already booked a debit correction[^]*--seen (\w+)/.exec((await forfeit()).stderr);
-  assert.equal((await forfeit('--seen', seen)).code, 0);
+  assert.equal((await supervisor('bonus', 'forfeit', 'cem', 'bonus-cem', '--reason', 'order')).code, 0);
   assert.equal((await supervisor('player', 'unlock-withdrawals', 'cem')).code, 0);
   await assertFails(supervisor('player', 'unlock-withdrawals', 'aml'), /compliance_lock/);
   assert.equal((await officer('player', 'unlock-withdrawals', 'aml')).code, 0);
