@@ -9,7 +9,7 @@ import { moneyOf } from './support/money.js';
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
 await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: euros('1000') });
-const { post, send, read, money, play, settle, release, correct, cashAndDebt, listedAs } = moneyOf(cluster);
+const { post, send, read, money, play, settle, release, correct, statement, cashAndDebt, listedAs } = moneyOf(cluster);
 
 async function newPlayer() {
   const player = unique('p');
@@ -154,6 +154,20 @@ test('an equal win under another round stops a missing win, unless it has a bet 
   const spins = Array.from({ length: 250 }, () => ({ type: 'bet', ...money(player, '0.01') }));
   await send('provider', 'batches', { transactions: spins });
   assert.deepEqual(await noticesOfSettle(player), [['same_amount', id]]);
+});
+
+test('the reports follow a held win that is voided, taken again and voided again', async () => {
+  const player = await newPlayer();
+  const { id: bet } = await play('bets', player, '10');
+  const { id: large } = await play('wins', player, '2000', { bet });
+  await voidEntry(large);
+  const { seq, id } = await play('wins', player, '20', { bet });
+  await send('platform', `exceptions/${seq}/resolve`, { id, player, version: 'provider', reason: 'game log' });
+  assert.deepEqual([await cashAndDebt(player), (await read(`held-wins?player=${player}`)).wins], [[2110, 0], []]);
+  await voidEntry(large);
+  assert.deepEqual([await cashAndDebt(player), (await roundOf(player)).voids.map(({ original }) => original)], [[110, 0], [large]]);
+  const lines = await statement(player);
+  assert.deepEqual(lines.filter(({ line }) => line === 'win_cancellation').map(({ cash, held }) => [Number(cash), Number(held)]), [[90, 0], [110, 0]]);
 });
 
 test('a void can be looked up after its provider has tried to roll it back', async () => {
