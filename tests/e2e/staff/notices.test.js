@@ -67,6 +67,15 @@ for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }]
       [{ code: 'restricted', stops: true, text: 'The player is frozen.' }]);
   });
 
+  test(`level ${level}: a self-exclusion stops no payout, but a block does`, async () => {
+    for (const [status, codes] of [['self_excluded', undefined], ['blocked', ['restricted']]]) {
+      const player = await newPlayer();
+      const id = await hold(player, '60');
+      await update(player, { status, reason: 'asked for' });
+      assert.deepEqual(codesOf(await post('anna', `withdrawals/${id}/confirm`, { player, gateway: 'bank' })), codes);
+    }
+  });
+
   test(`level ${level}: an equal entry of any type stops a correction that goes the same way`, async () => {
     const player = await newPlayer('300');
     await send('gateway', 'chargebacks', { ...payment(player, '100'), original: `${player}-deposit` });
