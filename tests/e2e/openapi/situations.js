@@ -53,6 +53,10 @@ export const SITUATIONS = {
   voidTransaction: { ...disputed, samples: { path: '@-bet' } },
   finalizeSettle: { ...disputed, given: [bet, post('platform', 'rounds/@/settle', money('@', '5', { provider: 'demo', reason }))] },
   releaseWin: { ...disputed, given: [post('provider', 'wins', money('@', '5000', { round: '@' }))], needs: { if_seq: { missing_win: true } } },
+  resolveException: {
+    given: [bet, post('platform', 'transactions/@-bet/void', { provider: 'demo', reason }), post('provider', 'wins', money('@-late', '5', { bet: '@-bet' }))],
+    from: ({ seq, id }) => ({ path: seq, id }),
+  },
   updatePlayer: {
     given: [
       post('platform', 'players', { id: '@-2', same_person_as: '@', rule_set: 'strict', currencies: ['EUR'], metadata: { name: 'Ann' }, time_zone: 'Asia/Seoul' }),

@@ -22,11 +22,11 @@ const LATER_TIMES = [
   ...['04-07T13:16', '04-07T13:31', '04-09T12:01'],
 ];
 
-// The naive reports lack the rules by which level 10 lists these.
-const OF_LEVEL_10 = ['rejected_win', 'win_without_stake', 'rollback_after_win'];
+// The naive reports lack the rules by which levels 10 and 11 list these.
+const OF_LATER_LEVELS = ['rejected_win', 'win_without_stake', 'rollback_after_win', 'after_void', 'rejected_deposit'];
 
 async function comparePlay(t, level9, zones) {
-  const ignored = level9 ? [] : OF_LEVEL_10;
+  const ignored = level9 ? [] : OF_LATER_LEVELS;
   const cluster = await createCluster({ level9 });
   const clock = fakeClock(cluster, secondsUntil('03-29T12:00', Date.now()));
   const now = () => Date.parse(clock.now());
@@ -69,6 +69,6 @@ async function comparePlay(t, level9, zones) {
 }
 
 // Only level 9 writes off a shortfall.
-for (const [level, zones] of [[9, ['UTC']], [10, ZONES]]) {
+for (const [level, zones] of [[9, ['UTC']], [11, ZONES]]) {
   test(`reports at level ${level} equal a naive sum over the ledger (SEED=${SEED})`, (t) => comparePlay(t, level === 9, zones));
 }
