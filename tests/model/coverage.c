@@ -9,6 +9,7 @@
 #include "tests/model/money/rules.h"
 #include "tests/model/payment/rules.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/voids/rules.h"
 
 struct situation {
     const char *name;
@@ -187,15 +188,81 @@ static void count_money_rules(struct coverage *seen, struct model *m, const stru
     }
 }
 
+/* The rules of level 11. `r` is as above. */
+static void count_void_rules(struct coverage *seen, struct model *m, const struct command *c,
+                             enum verdict verdict, const struct record *r)
+{
+    const struct m_note *note = r->seq != 0 ? &m->notes[r->seq - 1] : &(struct m_note){0};
+    const struct record *subject = note->subject_seq != 0 ? &m->records[note->subject_seq - 1] : r;
+    const bool is_later = record_is(r, CATEGORY_AFTER_VOID),
+               retakes = record_is(r, CATEGORY_RETAKE);
+    const bool decides = r->type == COMMAND_RESOLVE, applied = r->verdict == VERDICT_APPLIED;
+    const bool voids_adjustment =
+        r->type == COMMAND_ROLLBACK && !retakes && subject->type == COMMAND_ADJUST;
+    uint64_t row_seq = 0;
+    const bool names_row = decides && slice_number(r->original, &row_seq) == 0;
+    const struct m_bonus *spins =
+        note->basis.is_spin ? model_bonus(m, note->basis.fixed.bonus) : NULL;
+    const struct situation rules[VOID_RULES] = {
+        {"win after a void", is_later && r->type == COMMAND_WIN && r->held},
+        {"adjustment after a void", is_later && r->type == COMMAND_ADJUST && r->held},
+        {"bet after a void", is_later && r->type == COMMAND_BET},
+        {"loss after a void", is_later && r->type == COMMAND_WIN && r->amount_minor == 0},
+        {"close after a void", is_later && r->type == COMMAND_ROUND_CLOSE},
+        {"adjustment voided with its win",
+         voids_adjustment && c->type == COMMAND_VOID && !slice_equal(c->original, subject->id)},
+        {"payment voided with its round",
+         voids_adjustment && c->type == COMMAND_ROUND_VOID && r->debit.kind == ACCOUNT_PLAYER},
+        {"unclear adjustment", verdict == VERDICT_FEE_UNCLEAR},
+        {"provider's version", decides && slice_is(r->category, "provider")},
+        {"casino's version", decides && slice_is(r->category, "casino")},
+        {"both versions", decides && slice_is(r->category, "both")},
+        {"stake retaken by a release", retakes && c->type == COMMAND_WIN_RELEASE},
+        {"win retaken", retakes && subject->type == COMMAND_WIN},
+        {"bonus win retaken", retakes && subject->type == COMMAND_WIN && r->bonus.won_minor > 0},
+        {"adjustment retaken", retakes && subject->type == COMMAND_ADJUST},
+        {"win voided again", record_is(r, CATEGORY_VOID_AGAIN) && subject->type == COMMAND_WIN},
+        {"old void undone",
+         retakes && model_end(m, subject, "void")->transaction.seq <= m->level_10_seq},
+        {"old hold decided", names_row && r->category.len > 0 && row_seq <= m->level_10_seq},
+        {"release without a version",
+         verdict == VERDICT_WHICH_VERSION && c->type == COMMAND_WIN_RELEASE},
+        {"dismissal without a version",
+         verdict == VERDICT_WHICH_VERSION && c->type == COMMAND_RESOLVE},
+        {"row dismissed", decides && r->category.len == 0},
+        {"row corrected", r->type == COMMAND_CORRECTION && applied && r->original.len > 0},
+        {"row closed twice", verdict == VERDICT_ALREADY_RESOLVED},
+        {"no such row", verdict == VERDICT_OTHER_ROW},
+        {"charged back deposit refunded", r->type == COMMAND_REFUND && applied &&
+                                              c->type == COMMAND_REFUND &&
+                                              model_taken_from(m, note->deposit_seq) >
+                                                  m->records[note->deposit_seq - 1].amount_minor},
+        {"deposit rejected for good", r->type == COMMAND_DEPOSIT && record_is(r, CATEGORY_UNPAID)},
+        {"deposit rejected for both", m->call.pairs && verdict != VERDICT_APPLIED},
+        {"early win of a round held", note->cause == HOLD_CAUSE_BET_UNKNOWN && r->bet.len == 0},
+        {"early win released by its bet", r->type == COMMAND_WIN_RELEASE && r->actor.len == 0},
+        {"capped late spin paid", r->type == COMMAND_WIN && spins != NULL && !r->held &&
+                                      r->amount_minor > 0 && spins->state == BONUS_CONVERTED &&
+                                      spins->terms.reviews_late_spins},
+    };
+
+    for (size_t i = 0; i < VOID_RULES; i++) {
+        seen->void_rules[i].name = rules[i].name;
+        seen->void_rules[i].count += m->level_11 && rules[i].met;
+    }
+}
+
 void coverage_add(struct coverage *seen, struct model *m, const struct command *c,
                   enum verdict verdict)
 {
     count_desk_rules(seen, m, c, verdict);
     if (m->seq == m->call.seq_before) {
         count_money_rules(seen, m, c, verdict, &(struct record){0});
+        count_void_rules(seen, m, c, verdict, &(struct record){0});
     }
     for (uint64_t i = m->call.seq_before; i < m->seq; i++) {
         count_money_rules(seen, m, c, verdict, &m->records[i]);
+        count_void_rules(seen, m, c, verdict, &m->records[i]);
     }
     if (verdict != VERDICT_APPLIED || c->dry_run || !m->level_3) {
         return;
@@ -251,6 +318,7 @@ unsigned coverage_report_gaps(const struct coverage *seen)
     printf("\n");
     gaps += report_required(FEATURE_LEVEL_9, seen->desk_rules, DESK_RULES);
     gaps += report_required(FEATURE_LEVEL_10, seen->money_rules, MONEY_RULES);
+    gaps += report_required(FEATURE_LEVEL_11, seen->void_rules, VOID_RULES);
     for (unsigned i = 0; i <= UINT8_MAX; i++) {
         if ((is_money_command(i) || i == COMMAND_APPROVE || i == COMMAND_REJECT) &&
             seen->types[i] == 0) {

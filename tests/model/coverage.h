@@ -5,7 +5,7 @@
 
 #include "tests/model/model.h"
 
-enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9, MONEY_RULES = 24 };
+enum { SITUATIONS = 23, LINKS = 25, DESK_RULES = 9, MONEY_RULES = 24, VOID_RULES = 30 };
 
 struct coverage {
     uint64_t types[UINT8_MAX + 1]; /* of commands and records */
@@ -18,6 +18,7 @@ struct coverage {
     } situations[SITUATIONS];                            /* hard combinations of rules */
     struct counted links[LINKS], desk_rules[DESK_RULES]; /* the rules of levels 4 to 9 */
     struct counted money_rules[MONEY_RULES];             /* of level 10 */
+    struct counted void_rules[VOID_RULES];               /* of level 11 */
 };
 
 /* Counts the command that the model has just decided. */

@@ -315,8 +315,8 @@ static const struct command *next_command(struct generator *g)
     }
     if (g->model.level_8 && generator_percent(g, 7)) {
         generator_closing(g, &c);
-    } else if (!generator_stake_sequel(g, &c) && !generator_payment_sequel(g, &c) &&
-               !generator_sequel(g, &c)) {
+    } else if (!generator_void_sequel(g, &c) && !generator_stake_sequel(g, &c) &&
+               !generator_payment_sequel(g, &c) && !generator_sequel(g, &c)) {
         generator_command(g, &c);
     }
     generator_shard(g, &c);
@@ -463,6 +463,9 @@ static void character(struct generator *g, size_t n)
         g->level_7_step = g->level_8_step = g->level_9_step = g->level_3_step;
         g->level_10_step = g->level_3_step + (generator_percent(g, 40) ? 0 : n / 3);
     }
+    g->level_11_step =
+        g->level_10_step +
+        (generator_percent(g, 25) ? 0 : chance_below(&g->chance, (unsigned)(2 * n / 3) + 1));
     if (g->tight && generator_percent(g, 50)) { /* withdrawals that meet approvals and bonuses */
         g->holds = 80;
         g->session_commands = 30;

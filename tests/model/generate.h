@@ -30,7 +30,7 @@ struct generator {
     size_t upgrade_step; /* at or beyond the script's end: it stays at level 1 */
     size_t level_3_step; /* likewise; if equal, level 2 is skipped */
     size_t level_4_step, level_5_step, level_6_step, level_7_step, level_8_step, level_9_step,
-        level_10_step;                         /* likewise */
+        level_10_step, level_11_step;          /* likewise */
     unsigned long_percent;                     /* ids that need level 2 */
     unsigned reference_percent;                /* steps of a play that have a reference */
     unsigned disputes, staff, plays, payments; /* weights; zero until level_2 */
@@ -180,6 +180,10 @@ bool generator_sequel(struct generator *g, struct command *c);
 /* staff/generate_stake.c: from level 9, may make the next step after a recent void, held win,
  * retake or fee, and then returns true. */
 bool generator_stake_sequel(struct generator *g, struct command *c);
+
+/* voids/generate.c: from level 10, may make the next step of a voided play or close a row of the
+ * exceptions report, and then returns true. */
+bool generator_void_sequel(struct generator *g, struct command *c);
 
 /* protection/generate_lock.c */
 void generator_lock(struct generator *g, struct command *c);

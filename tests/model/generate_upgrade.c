@@ -226,16 +226,17 @@ bool generator_upgrade(struct generator *g, size_t step, struct command *c)
     g->level_6 = step + EARLY_STEPS >= g->level_6_step;
     if (step == g->level_3_step || step == g->level_4_step || step == g->level_5_step ||
         step == g->level_6_step || step == g->level_7_step || step == g->level_8_step ||
-        step == g->level_9_step || step == g->level_10_step) {
+        step == g->level_9_step || step == g->level_10_step || step == g->level_11_step) {
         g->n_old = g->n_made;
-        command_upgrade(c, step == g->level_10_step  ? FEATURE_LEVEL_10
-                           : step == g->level_9_step ? FEATURE_LEVEL_9
-                           : step == g->level_8_step ? FEATURE_LEVEL_8
-                           : step == g->level_7_step ? FEATURE_LEVEL_7
-                           : step == g->level_6_step ? FEATURE_LEVEL_6
-                           : step == g->level_5_step ? FEATURE_LEVEL_5
-                           : step == g->level_4_step ? FEATURE_LEVEL_4
-                                                     : FEATURE_LEVEL_3);
+        command_upgrade(c, step == g->level_11_step   ? FEATURE_LEVEL_11
+                           : step == g->level_10_step ? FEATURE_LEVEL_10
+                           : step == g->level_9_step  ? FEATURE_LEVEL_9
+                           : step == g->level_8_step  ? FEATURE_LEVEL_8
+                           : step == g->level_7_step  ? FEATURE_LEVEL_7
+                           : step == g->level_6_step  ? FEATURE_LEVEL_6
+                           : step == g->level_5_step  ? FEATURE_LEVEL_5
+                           : step == g->level_4_step  ? FEATURE_LEVEL_4
+                                                      : FEATURE_LEVEL_3);
         return true;
     }
     if (step < g->upgrade_step || step > g->upgrade_step + SET_UP_STEPS) {

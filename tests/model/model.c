@@ -15,6 +15,7 @@
 #include "tests/model/import/rules.h"
 #include "tests/model/protection/rules.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/voids/rules.h"
 
 /* The bytes that an object had before it was changed. */
 struct undo {
@@ -24,7 +25,7 @@ struct undo {
     uint8_t old[];
 };
 
-enum { TABLES = 32 };
+enum { TABLES = 33 };
 
 struct sized {
     struct table *table;
@@ -65,6 +66,7 @@ static void tables_of(struct model *m, struct sized tables[static TABLES])
         {&m->bonuses, sizeof(struct m_bonus)},
         {&m->free_rounds, sizeof(struct m_rounds)},
         {&m->weights, sizeof(struct m_weights)},
+        {&m->plays, sizeof(struct m_changed_play)},
         {&m->texts, TABLE_KEY_MAX},
     };
 
@@ -357,11 +359,15 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
     case COMMAND_WIN_RELEASE:
         model_review(m, c, o);
         break;
+    case COMMAND_RESOLVE:
+        model_resolve(m, c, o);
+        break;
     case COMMAND_UPGRADE:
         m->level_1_seq = m->level_2 ? m->level_1_seq : m->seq;
         m->level_2_seq = m->level_3 ? m->level_2_seq : m->seq;
         m->level_3_seq = m->level_4 ? m->level_3_seq : m->seq;
         m->level_9_seq = m->level_10 ? m->level_9_seq : m->seq;
+        m->level_10_seq = m->level_11 ? m->level_10_seq : m->seq;
         const bool rises = c->scale > m->level;
 
         m->level = rises ? c->scale : m->level;
@@ -374,6 +380,7 @@ static void decide(struct model *m, const struct command *c, struct m_outcome *o
         m->level_8 = m->level >= FEATURE_LEVEL_8;
         m->level_9 = m->level >= FEATURE_LEVEL_9;
         m->level_10 = m->level >= FEATURE_LEVEL_10;
+        m->level_11 = m->level >= FEATURE_LEVEL_11;
         if (rises) {
             model_keep_waiting_holds(m);
         }
@@ -547,4 +554,5 @@ void model_apply(struct model *m, uint64_t time_ms, const struct command *c, str
         model_write_action(m, c, o);
     }
     model_hold_deferred(m, c->origin);
+    model_release_early_wins(m);
 }

@@ -106,12 +106,24 @@ struct m_account {
     bool has_opening_balance;
 };
 
+enum { MODEL_PLAY_MAX = 512 };
+
+/* What staff have voided in one play, and what its provider has sent since. */
+struct m_changed_play {
+    uint64_t seqs[MODEL_PLAY_MAX]; /* in the order of joining */
+    unsigned n;
+    uint64_t decided_seq; /* staff have decided the entries up to this one */
+    bool has_result;
+};
+
 struct m_transaction {
     uint64_t seq;       /* 0: not decided yet */
     uint64_t rolled_by; /* seq of the rollback that reversed or tombstoned it */
     uint64_t origin;
     bool is_paired; /* a payment: a second sender has reported it */
     unsigned items; /* an atomic call's id: of so many records, from seq on, that are its items' */
+    uint64_t retaken_by;         /* a win or adjustment: the last rollback that undid its void */
+    struct m_changed_play *play; /* the last that it has joined, or NULL */
 };
 
 /* The deferred call that an item last came with. */
@@ -190,6 +202,7 @@ struct m_note {
     enum hold_cause cause;  /* of a win or adjustment that was held at level 10 */
     bool is_for_round;      /* of a win: its protocol has one win for all bets of a round */
     bool lacks_stake;       /* the record has left a paid win without its stake */
+    bool follows_retake;    /* it undoes the void of a win or adjustment, or comes after that */
     bool has_retake;        /* of a release */
     bool splits_anew;       /* of a release: its basis replaces that of its win */
     bool keeps_split;       /* of a win of zero: it corrects one that was split, or all cash */
@@ -232,6 +245,8 @@ struct m_round {
     struct slice currency;
     uint64_t opened_at_ms;
     uint32_t bets;
+    struct m_changed_play *play; /* the one that its new entries may continue, or NULL */
+    bool has_old_void; /* level 10 has voided a stake of its leg, and no play lists that */
 };
 
 struct m_hold {
@@ -243,6 +258,7 @@ struct m_hold {
     unsigned n_tries; /* these three: from level 6 */
     int64_t most_tried;
     bool by_several;
+    bool is_reported_paid, paid_after_return; /* the second: all of it was back by then */
     struct slice player, currency, gateway;
     int64_t minor;
     uint64_t expires_at_ms;
@@ -294,7 +310,7 @@ struct model {
     uint64_t clock_ms;
     struct record *records; /* records[seq - 1] */
     struct m_note *notes;   /* likewise */
-    uint64_t n_limits, n_persons;
+    uint64_t n_limits, n_persons, n_plays;
     uint32_t epoch; /* of the shard map; 0 without one */
     enum cluster_phase phase;
     bool has_decided_phase;
@@ -303,8 +319,9 @@ struct model {
     uint64_t opened_seq, closed_seq;
     unsigned level;
     /* Each of these means that level or a higher one. */
-    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8, level_9, level_10;
-    uint64_t level_1_seq, level_2_seq, level_3_seq, level_9_seq; /* the last of each level */
+    bool level_2, level_3, level_4, level_5, level_6, level_7, level_8, level_9, level_10, level_11;
+    uint64_t level_1_seq, level_2_seq, level_3_seq, level_9_seq,
+        level_10_seq; /* the last of each */
     /* Set by the caller: the model has no log and no indexes. */
     uint64_t level_2_entries; /* log entries completed since the upgrade */
     bool begins_entry;        /* the next command is the first of its log entry */
@@ -346,6 +363,7 @@ struct model {
     struct table bonuses;   /* the seq of the grant */
     struct table free_rounds; /* id */
     struct table weights;     /* id */
+    struct table plays;       /* number: struct m_changed_play */
     struct table texts;       /* each is its own key */
 
     /* The command that is being decided, for its steps to see. */
@@ -377,6 +395,9 @@ struct model {
         bool settles_spin;            /* its bet is a free spin */
         uint64_t old_wins[ITEMS_MAX]; /* level 7: earlier wins that its rollbacks name */
         unsigned n_old_wins;
+        struct m_changed_play *play; /* of an entry that one of its steps names, or NULL */
+        uint64_t awaited_seq;        /* its first bet that a win may have overtaken, or 0 */
+        uint64_t late_bet_seq;       /* the bet that releases such a win */
         enum { NETTING_NONE, NETTING_TRIAL, NETTING_KNOWN } netting;
     } call;
 
@@ -523,7 +544,9 @@ struct deed {
     struct m_shift bonus;
     struct m_basis basis;
     int64_t bonus_paid_minor;
-    struct bonus_terms terms; /* of a grant */
+    struct bonus_terms terms;    /* of a grant */
+    struct m_changed_play *play; /* the one that it continues, or NULL */
+    bool leaves_play;            /* a bet that begins another play of its round */
 };
 
 /* model_decide.c: the verdict of a command whose names exist, and what it would do. */

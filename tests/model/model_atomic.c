@@ -1,6 +1,7 @@
 /* Atomic commands: the items one after the other, for real; if one is refused all is undone, and
  * only that one's refusal is written down. */
 #include "tests/model/money/rules.h"
+#include "tests/model/voids/rules.h"
 
 static void refuse(struct outcome *o, const struct outcome *item, unsigned i)
 {
@@ -244,10 +245,28 @@ struct atomic_run {
     struct deed deed;
 };
 
+static bool has_adjustment(const struct command *c)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < c->n_items; i++) {
+        found |= c->items[i].type == COMMAND_ADJUST;
+    }
+    return found;
+}
+
 static bool decide_items(struct model *m, void *context)
 {
     struct atomic_run *run = context;
 
+    m->call.play = NULL;
+    for (const struct command_item *item = run->c->items; item < run->c->items + run->c->n_items;
+         item++) {
+        if (item->type == COMMAND_ROLLBACK || (m->call.has_credit && has_adjustment(run->c))) {
+            model_expect_entry(m, run->c,
+                               item->type == COMMAND_ROLLBACK ? item->original : item->bet);
+        }
+    }
     for (run->passed = 0; run->passed < run->c->n_items; run->passed++) {
         struct outcome *o = &run->out->items[run->passed];
 

@@ -6,6 +6,7 @@
 #include "tests/model/payment/rules.h"
 #include "tests/model/settle/rules.h"
 #include "tests/model/staff/rules.h"
+#include "tests/model/voids/rules.h"
 
 enum { HOLDS_MAX = 64 }; /* of one player in one currency, at one time */
 
@@ -199,9 +200,14 @@ enum verdict model_decide_rollback(struct model *m, struct deed *d)
             return VERDICT_NOT_REVERSIBLE;
         }
         d->asked = original->amount_minor;
-        if (model_bet_is_final(m, original) &&
-            !(m->level_3 && (m->call.flags & PLAY_REVERSES_ROLLBACKS) &&
-              transaction_of(m, original)->rolled_by != 0)) {
+        /* The provider knows nothing of a void, so its first rollback follows one. */
+        const bool follows_void =
+            m->level_11 && original->type == COMMAND_BET && model_void_is_open(m, original);
+
+        if (follows_void ? model_bet_is_final(m, original) && model_has_standing_win(m, original)
+                         : model_bet_is_final(m, original) &&
+                               !(m->level_3 && (m->call.flags & PLAY_REVERSES_ROLLBACKS) &&
+                                 transaction_of(m, original)->rolled_by != 0)) {
             return VERDICT_ALREADY_SETTLED;
         }
         if (m->level_2) {
@@ -210,6 +216,10 @@ enum verdict model_decide_rollback(struct model *m, struct deed *d)
         }
     }
     if (t->rolled_by != 0) {
+        if (m->level_11 && m->call.type != COMMAND_IMPORT && original != NULL &&
+            original->type == COMMAND_WIN) {
+            model_expect_rebooking(m, original);
+        }
         return m->records[t->rolled_by - 1].verdict;
     }
     if (original == NULL && model_awaits_original(m, c)) {
@@ -359,6 +369,7 @@ enum verdict model_decide(struct model *m, struct deed *d)
     bool restrictions = model_restrictions_count(m, c->player);
 
     name_accounts(d);
+    model_find_play(m, d);
     if (model_has_tombstone(m, d)) {
         return VERDICT_ROLLED_BACK;
     }

@@ -171,6 +171,17 @@ static const char *category_of(struct model *m, const struct m_hold *h, const st
                                                                                    : "";
 }
 
+/* Only the first report counts. */
+static void note_paid(struct model *m, struct m_hold *h, const struct command *c, uint64_t seq)
+{
+    if (c->paid && !h->is_reported_paid && m->records[seq - 1].verdict == VERDICT_APPLIED) {
+        model_touch(m, h, sizeof *h);
+        h->is_reported_paid = true;
+        h->paid_after_return =
+            model_returned_of(m, &m->records[seq - 1]) == m->records[seq - 1].requested_minor;
+    }
+}
+
 void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
 {
     const struct record *w = named_withdrawal(m, c);
@@ -187,6 +198,9 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
     end = model_end(m, w, confirms ? "confirm" : "cancel");
     if (end->transaction.seq != 0) {
         again(m, end, c, h, o);
+        if (o->verdict == VERDICT_APPLIED) {
+            note_paid(m, h, c, end->transaction.seq);
+        }
         return;
     }
     d = model_follow_up(c, w, end, &full);
@@ -236,4 +250,5 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
     full.category = slice_of(o->verdict == VERDICT_APPLIED ? category_of(m, h, c, d.asked) : "");
     h->ended |= o->verdict == VERDICT_APPLIED;
     model_write_down(m, &d, o->verdict, o);
+    note_paid(m, h, c, m->seq);
 }

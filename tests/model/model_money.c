@@ -7,6 +7,7 @@
 #include "tests/model/settle/rules.h"
 #include "tests/model/protection/rules.h"
 #include "tests/model/staff/rules.h"
+#include "tests/model/voids/rules.h"
 
 /* --- the same id again --- */
 
@@ -59,8 +60,8 @@ static unsigned differences(const struct model *m, const struct command *c, cons
     bits |= slice_equal(c->original, r->original) ? 0 : CONFLICT_ORIGINAL;
     bits |= slice_equal(c->gateway, r->gateway) ? 0 : CONFLICT_GATEWAY;
     bits |= c->win_kind == r->win_kind ? 0 : CONFLICT_KIND;
-    bits |= r->type == COMMAND_ROLLBACK || r->type == COMMAND_WIN ||
-                    slice_equal(c->category, r->category)
+    bits |= r->type == COMMAND_ROLLBACK || r->type == COMMAND_WIN || record_is(r, "after_void") ||
+                    record_is(r, "unpaid") || slice_equal(c->category, r->category)
                 ? 0
                 : CONFLICT_CATEGORY;
     if (r->imported &&
@@ -198,6 +199,9 @@ enum verdict model_named(struct model *m, struct deed *d)
     if (takes_back_deposit(c->type) && model_payment(m, c, c->original, true) == NULL) {
         return VERDICT_UNKNOWN_TRANSACTION;
     }
+    if (c->type == COMMAND_CORRECTION && c->original.len > 0) {
+        return model_check_resolves(m, c);
+    }
     if (c->type == COMMAND_OPENING_BALANCE &&
         model_account(m, player_account(c->player), c->currency)->has_opening_balance) {
         return VERDICT_ALREADY_EXISTS;
@@ -286,6 +290,10 @@ static void follow_round(struct model *m, const struct deed *d)
     } else if (d->reinstates) {
         model_rejoin_leg(m, round, &m->records[d->subject_seq - 1]);
     }
+    if (m->level == FEATURE_LEVEL_10 && c->type == COMMAND_ROLLBACK && !d->reinstates) {
+        round->has_old_void |= d->actor.len > 0 && !d->imported && d->asked > 0 &&
+                               round->leg_since != 0 && d->subject_seq >= round->leg_since;
+    }
     round->bets += c->type == COMMAND_BET || d->reinstates ? 1 : 0;
     round->bets -= c->type == COMMAND_ROLLBACK && !d->reinstates ? 1 : 0;
     if (c->type == COMMAND_ROUND_VOID ? !round->voided : ends_round(c->type) && !round->closed) {
@@ -339,11 +347,13 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }
 
-/* Reports list a win that is rejected for good. A play's rejection of a win leaves the id free. */
+/* Reports list a win or deposit that is rejected for good. A play leaves such an id free. */
 static bool is_unpaid(const struct model *m, const struct deed *d, enum verdict verdict)
 {
-    return m->level_10 && d->c->type == COMMAND_WIN && d->asked > 0 && verdict != VERDICT_APPLIED &&
-           verdict != VERDICT_ROLLED_BACK && m->call.type != COMMAND_PLAY;
+    return (d->c->type == COMMAND_DEPOSIT ? m->level_11
+                                          : m->level_10 && d->c->type == COMMAND_WIN) &&
+           d->asked > 0 && verdict != VERDICT_APPLIED && verdict != VERDICT_ROLLED_BACK &&
+           m->call.type != COMMAND_PLAY;
 }
 
 static void note_stake(struct model *m, const struct deed *d, bool rejects_paid_bet)
@@ -353,6 +363,8 @@ static void note_stake(struct model *m, const struct deed *d, bool rejects_paid_
 
     note->cause = m->level_10 && r->held ? d->cause : HOLD_CAUSE_NONE;
     note->is_for_round = m->level_10 && (m->call.flags & PLAY_SETTLES_ROUND);
+    note->follows_retake =
+        d->subject_seq != 0 && transaction_of(m, &m->records[d->subject_seq - 1])->retaken_by != 0;
     note->splits_anew = d->splits_anew;
     note->lacks_stake =
         rejects_paid_bet ||
@@ -409,6 +421,10 @@ void model_write_down(struct model *m, struct deed *d, enum verdict verdict, str
         follow_round(m, d);
     } else if (verdict == VERDICT_APPLIED) {
         follows_win = model_follows_win(m, d);
+        r.category = model_continue_play(m, d) ? slice_of("after_void") : r.category;
+        if (m->call.awaited_seq == 0 && model_is_awaited(m, c)) {
+            m->call.awaited_seq = m->seq + 1;
+        }
         follow_round(m, d);
         r.category = model_unsettle(m, d) ? slice_of("unsettles") : r.category;
         model_book_bonus(m, d, &r);
@@ -505,6 +521,7 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
     first = first->seq == 0 && model_aliased(m, c) != NULL ? model_aliased(m, c) : first;
     if (first->seq != 0) {
         model_again(m, first, c, o);
+        model_pair_rejection(m, c, o);
         return;
     }
     if (m->level_10 && c->gateway.len > 0 && !model_has_tombstone(m, d) && model_pair(m, c, o)) {
@@ -525,6 +542,9 @@ void model_money_deed(struct model *m, const struct command *c, struct deed *d, 
         model_decline(m, d, o->verdict, o);
     } else {
         model_write_down(m, d, o->verdict, o);
+    }
+    if (m->level_11 && c->type == COMMAND_ROUND_VOID && o->verdict == VERDICT_APPLIED) {
+        model_join_round_void(m, c);
     }
 }
 

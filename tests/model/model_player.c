@@ -119,7 +119,8 @@ static bool shares_period(struct model *m, const struct record *original, enum l
 
     seq = seq == 0 && m->notes[m->seq - 1].settle_seq != 0 ? original->seq : seq;
     if (m->level_7 && original->type == COMMAND_WIN &&
-        (!original->held || model_end(m, original, "release")->transaction.seq != 0)) {
+        (!original->held || transaction_of(m, original)->retaken_by != 0 ||
+         model_end(m, original, "release")->transaction.seq != 0)) {
         return true;
     }
     if (!m->level_3) {
@@ -243,6 +244,11 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     if (kind == LIMIT_DEPOSIT) {
         return r->type == COMMAND_DEPOSIT ? r->amount_minor : 0;
     }
+    if (r->reinstates && subject->type != COMMAND_BET) { /* a win or loss of today, however old */
+        return kind != LIMIT_LOSS
+                   ? 0
+                   : note->bonus.won + (is_stake ? r->requested_minor : -r->requested_minor);
+    }
     if (r->verdict != VERDICT_APPLIED || !is_play ||
         (kind == LIMIT_STAKE &&
          (!is_stake || note->is_fee || (subject->type == COMMAND_ADJUST && r != subject)))) {
@@ -277,7 +283,8 @@ static int64_t ended_offset(struct model *m, const struct record *r)
 {
     const uint64_t seq = m->notes[r->seq - 1].subject_seq;
 
-    if (seq == 0 || r->verdict != VERDICT_APPLIED || m->notes[seq - 1].offset_minor == 0) {
+    if (seq == 0 || r->verdict != VERDICT_APPLIED || m->notes[seq - 1].offset_minor == 0 ||
+        m->notes[r->seq - 1].follows_retake) {
         return 0;
     }
     const uint64_t release = model_end(m, &m->records[seq - 1], "release")->transaction.seq;

@@ -88,6 +88,7 @@ static void say_money(FILE *out, const struct command *c)
     say(out, " session ", c->session);
     say(out, " bet ", c->bet);
     say(out, " spins ", c->spins);
+    say(out, " category ", c->category);
     if (c->win_kind != WIN_PLAIN) {
         fprintf(out, " kind %s", win_kind_name(c->win_kind));
     }

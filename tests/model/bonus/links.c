@@ -112,6 +112,12 @@ bool model_is_late_spin(struct model *m, const struct deed *d)
 {
     uint64_t seq = model_spins_taking(m, d);
 
-    return seq != 0 && model_bonus(m, seq)->state == BONUS_CONVERTED &&
-           model_bonus(m, seq)->terms.reviews_late_spins;
+    if (seq == 0) {
+        return false;
+    }
+    const struct m_bonus *b = model_bonus(m, seq);
+    const int64_t cap = b->terms.max_conversion.digits;
+
+    return b->state == BONUS_CONVERTED && b->terms.reviews_late_spins &&
+           !(m->level_11 && cap > 0 && b->value >= cap);
 }

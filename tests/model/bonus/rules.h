@@ -41,6 +41,7 @@ void model_split_win(struct model *m, struct deed *d);
 /* `settle` is the one that stood for the missing win, or NULL. */
 void model_split_release(struct model *m, struct deed *d, const struct record *win,
                          const struct record *settle);
+void model_split_retake(struct model *m, struct deed *d, const struct record *win);
 /* For the reversal of a bet, win or settle, or the reinstatement of a bet. */
 void model_split_undo(struct model *m, struct deed *d, const struct record *original);
 
@@ -52,6 +53,11 @@ void model_book_bonus(struct model *m, struct deed *d, struct record *r);
 
 /* free_rounds.c: a grant or a step. It keeps the command. */
 void model_free_rounds(struct model *m, const struct command *c, struct outcome *o);
+
+/* early_wins.c */
+/* Whether the command is a bet, not yet recorded, that a win may have overtaken. */
+bool model_is_awaited(struct model *m, const struct command *bet);
+void model_release_early_wins(struct model *m); /* after a command */
 
 /* links.c */
 /* The bonus of this provider and player that has the reference, in any currency; or NULL. */

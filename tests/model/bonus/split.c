@@ -398,6 +398,9 @@ void model_split_win(struct model *m, struct deed *d)
     const uint64_t guessed = guessed_bonus(m, d);
 
     d->bonus.seq = is_plain_cash(m, d) ? 0 : choose_basis(m, d);
+    if (m->level_11 && held && d->cause == HOLD_CAUSE_BET_UNKNOWN) { /* its bet will tell */
+        d->bonus.seq = 0;
+    }
     bool doubted = d->bonus.seq != 0;
     struct m_ratio ratio = ratio_of(m, &win, &d->basis, NULL);
 
@@ -424,11 +427,12 @@ void model_split_win(struct model *m, struct deed *d)
 static const struct record *awaited_bet(struct model *m, const struct record *win)
 {
     const struct m_note *note = note_of(m, win);
-    const struct record *bet = model_bet_of(m, win);
+    const uint64_t late_seq = m->call.late_bet_seq;
+    const struct record *bet = late_seq != 0 ? &m->records[late_seq - 1] : model_bet_of(m, win);
 
-    return note->cause == HOLD_CAUSE_BET_UNKNOWN && win->win_kind != WIN_PROMO &&
-                   note->settle_seq == 0 && !note->basis.is_spin && bet != NULL &&
-                   bet->amount_minor > 0 &&
+    return m->call.type != COMMAND_RESOLVE && note->cause == HOLD_CAUSE_BET_UNKNOWN &&
+                   win->win_kind != WIN_PROMO && note->settle_seq == 0 && !note->basis.is_spin &&
+                   bet != NULL && bet->amount_minor > 0 &&
                    (note_of(m, bet)->basis.leg != 0 || note_of(m, bet)->bonus.seq != 0)
                ? bet
                : NULL;
@@ -457,6 +461,15 @@ void model_split_release(struct model *m, struct deed *d, const struct record *w
 
         d->basis = note_of(m, win)->basis;
         count(m, d, ratio_now(m, win), before, before + d->asked);
+        d->bonus.part = d->bonus.won;
+    }
+}
+
+void model_split_retake(struct model *m, struct deed *d, const struct record *win)
+{
+    if (m->bonuses.n > 0 && win->type == COMMAND_WIN) {
+        d->basis = *basis_of(m, win);
+        count(m, d, ratio_now(m, win), 0, d->asked);
         d->bonus.part = d->bonus.won;
     }
 }
@@ -502,7 +515,7 @@ void model_split_undo(struct model *m, struct deed *d, const struct record *orig
     count(m, d, ratio, available_of(m, original), 0);
     d->bonus.part =
         part_of(voids ? model_unreplaced(m, original, NULL) : original->amount_minor, ratio);
-    if (settle_seq != 0 && !voids) {
+    if (settle_seq != 0 && !voids && transaction_of(m, original)->retaken_by == 0) {
         const struct record *settle = &m->records[settle_seq - 1];
 
         count_settle(m, d, settle, model_unreplaced(m, settle, original));

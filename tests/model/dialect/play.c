@@ -2,6 +2,7 @@
 #include "tests/model/bonus/rules.h"
 #include "tests/model/dialect/rules.h"
 #include "tests/model/money/rules.h"
+#include "tests/model/voids/rules.h"
 
 struct m_play {
     struct command c; /* with what the protocol left out */
@@ -119,6 +120,14 @@ static bool run_steps(struct model *m, void *context)
             order[at] = order[at - 1];
         }
         order[at] = i;
+    }
+    m->call.play = NULL;
+    for (unsigned i = 0; p->steps.n > 1 && i < p->steps.n; i++) {
+        const struct play_step *step = &steps[order[i]];
+
+        if (step->type == COMMAND_ROLLBACK && step->reference.len == 0) {
+            model_expect_entry(m, &p->c, step->target);
+        }
     }
     for (unsigned i = 0; i < p->steps.n && p->rejected == NULL; i++) {
         struct m_step *s = &p->decided[order[i]];

@@ -92,7 +92,7 @@ bool model_corrects_void(struct model *m, const struct command *win)
 {
     bool found = false;
 
-    for (unsigned i = 0; m->level_8 && i < m->call.n_old_wins; i++) {
+    for (unsigned i = 0; m->level_8 && !m->level_11 && i < m->call.n_old_wins; i++) {
         const struct record *old = &m->records[m->call.old_wins[i] - 1];
 
         found |= (m->level_9 || model_is_named_like(old, win)) &&

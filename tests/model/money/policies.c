@@ -66,7 +66,7 @@ bool model_lacks_session(struct model *m, const struct command *c)
     return true;
 }
 
-static bool has_standing_win(struct model *m, const struct record *bet)
+bool model_has_standing_win(struct model *m, const struct record *bet)
 {
     uint64_t seq = model_player(m, bet->player)->last_seq;
 
@@ -86,7 +86,7 @@ bool model_bet_is_final(struct model *m, const struct record *bet)
 {
     return model_principal(m, bet->principal)->policy.settlement == SETTLEMENT_ONCE &&
            bet->type == COMMAND_BET && bet->verdict == VERDICT_APPLIED &&
-           (transaction_of(m, bet)->rolled_by != 0 || has_standing_win(m, bet));
+           (transaction_of(m, bet)->rolled_by != 0 || model_has_standing_win(m, bet));
 }
 
 static enum verdict check_named_bet(struct model *m, const struct deed *d)
@@ -97,7 +97,7 @@ static enum verdict check_named_bet(struct model *m, const struct deed *d)
     /* The provider knows nothing of a void, so for its policy the bet stands. */
     if (d->stake_fate == HOLD_CAUSE_STAKE_VOIDED || d->stake_fate == HOLD_CAUSE_ROUND_VOIDED) {
         return model_principal(m, c->principal)->policy.settlement == SETTLEMENT_ONCE &&
-                       bet != NULL && has_standing_win(m, bet)
+                       bet != NULL && model_has_standing_win(m, bet)
                    ? VERDICT_ALREADY_SETTLED
                    : VERDICT_APPLIED;
     }

@@ -88,7 +88,7 @@ bool model_had_early_win(struct model *m, const struct record *bet)
     return false;
 }
 
-static bool settles(struct slice bet, enum win_kind kind)
+bool model_is_result(struct slice bet, enum win_kind kind)
 {
     return bet.len > 0 || kind == WIN_PLAIN || kind == WIN_FREESPIN;
 }
@@ -96,7 +96,7 @@ static bool settles(struct slice bet, enum win_kind kind)
 static bool has_settling_win(struct model *m, const struct command *c, struct slice round)
 {
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
-        if (r->type == COMMAND_WIN && settles(r->bet, r->win_kind) &&
+        if (r->type == COMMAND_WIN && model_is_result(r->bet, r->win_kind) &&
             slice_equal(r->round, round) && slice_equal(r->principal, c->principal) &&
             model_stands(m, r)) {
             return true;
@@ -115,7 +115,7 @@ enum verdict model_check_win_round(struct model *m, struct deed *d)
         model_round(m, c->principal, c->player, bet->round)->voided) {
         return VERDICT_ROUND_CLOSED;
     }
-    if (!(m->call.flags & PLAY_SETTLES_ROUND) || !settles(c->bet, c->win_kind) ||
+    if (!(m->call.flags & PLAY_SETTLES_ROUND) || !model_is_result(c->bet, c->win_kind) ||
         d->round.len == 0) {
         return VERDICT_APPLIED;
     }
@@ -146,7 +146,7 @@ struct m_leg model_leg(struct model *m, struct slice provider, struct slice play
             leg.gross_minor += r->amount_minor;
             leg.settled |= has_early_win(m, r);
         } else if (r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) {
-            leg.settled |= settles(r->bet, r->win_kind) && model_stands(m, r) &&
+            leg.settled |= model_is_result(r->bet, r->win_kind) && model_stands(m, r) &&
                            !m->notes[r->seq - 1].of_earlier_leg;
         }
     }
@@ -170,6 +170,7 @@ void model_join_leg(struct model *m, struct m_round *round, const struct command
     }
     if (leg.first_bet != 0 && (leg.settled || round->closed)) {
         round->leg_since = m->seq + 1;
+        round->has_old_void = false;
     }
     /* A native bet finds it closed only when it is resent. */
     if (m->call.type == COMMAND_PLAY || m->call.type == COMMAND_IMPORT) {

@@ -24,6 +24,7 @@ enum verdict model_update_policy(struct model *m, const struct command *c, struc
 /* The principal's policy as it acts. */
 enum shortfall model_shortfall(struct model *m, struct slice principal);
 bool model_lacks_session(struct model *m, const struct command *c);
+bool model_has_standing_win(struct model *m, const struct record *bet);
 /* Whether the record is a bet that settlement "once" allows no further win or rollback for. */
 bool model_bet_is_final(struct model *m, const struct record *bet);
 /* The policy's result for a win or adjustment. Other commands pass. */
@@ -51,6 +52,8 @@ enum verdict model_undo_win(struct model *m, struct deed *d, const struct record
 enum verdict model_undo_rollback(struct model *m, struct deed *d, const struct record *rollback);
 /* Plans to take the stake of a reversed bet again. The caller marks the bet as standing. */
 enum verdict model_take_stake(struct model *m, struct deed *d, const struct record *bet);
+/* Plans to book a voided win or adjustment again, all of it available. */
+enum verdict model_book_again(struct model *m, struct deed *d, const struct record *entry);
 /* Whether `r` is one of the rollbacks that keep `original` reversed. */
 bool model_keeps_reversed(struct model *m, const struct record *r, const struct record *original);
 
@@ -78,7 +81,10 @@ struct m_stakes model_stakes_of_play(struct model *m, const struct record *membe
 bool model_is_stake_beside(const struct record *r, const struct record *member);
 /* Whether the void of this bet alone would leave a win without a stake. */
 bool model_has_won(struct model *m, const struct record *bet);
-/* The same for a provider's rollback and a win that names no bet, as far as reports can tell. */
+/* Whether a win stands that names only this round. */
+bool model_has_unnamed_win(struct model *m, struct slice provider, struct slice player,
+                           struct slice round);
+/* Whether a provider's rollback leaves such a win without a stake, as far as reports can tell. */
 bool model_strands_unnamed_win(struct model *m, const struct record *bet);
 /* Whether the win of this rejected bet has come first. */
 bool model_rejects_paid_bet(struct model *m, const struct deed *d);
@@ -109,6 +115,8 @@ bool model_net(struct model *m, struct slice player, bool (*steps)(struct model 
                void *context);
 
 /* rounds.c */
+/* Whether a win with this bet and kind ends its play. */
+bool model_is_result(struct slice bet, enum win_kind kind);
 /* Whether a win that overtook the bet stood when the bet arrived. */
 bool model_had_early_win(struct model *m, const struct record *bet);
 /* Whether a standing win names this bet, which has no record yet. */

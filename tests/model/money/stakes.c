@@ -1,4 +1,5 @@
 /* Level 10: what has become of the stake behind a win. */
+#include "tests/model/bonus/rules.h"
 #include "tests/model/payment/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/settle/rules.h"
@@ -103,6 +104,17 @@ bool model_has_voided_stake(struct model *m, const struct command *win)
     return false;
 }
 
+/* During a bonus, only the round's bet tells how much of a plain win is cash. */
+static bool awaits_first_bet(struct model *m, const struct command *win)
+{
+    const struct m_round *round = model_round(m, win->principal, win->player, win->round);
+
+    return win->win_kind == WIN_PLAIN && win->spins.len == 0 &&
+           model_live_bonus(m, win->player, win->currency) != 0 &&
+           (!round->exists || round->leg_since != 0) &&
+           model_leg(m, win->principal, win->player, win->round).first_bet == 0;
+}
+
 enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d)
 {
     const struct command *win = d->c;
@@ -120,9 +132,13 @@ enum hold_cause model_fate_of_stake(struct model *m, const struct deed *d)
                                      : needs_play ? model_fate_of_round(m, win)
                                                   : HOLD_CAUSE_NONE;
 
-        return fate == HOLD_CAUSE_NONE && needs_play && model_has_voided_stake(m, win)
-                   ? HOLD_CAUSE_STAKE_VOIDED
-                   : fate;
+        if (fate != HOLD_CAUSE_NONE || !needs_play) {
+            return fate;
+        }
+        if (m->level_11) {
+            return bet == NULL && awaits_first_bet(m, win) ? HOLD_CAUSE_BET_UNKNOWN : fate;
+        }
+        return model_has_voided_stake(m, win) ? HOLD_CAUSE_STAKE_VOIDED : fate;
     }
     const struct m_transaction *named = model_transaction(m, win->principal, win->player, win->bet);
     const struct record *other = model_record(m, win, win->bet);
@@ -209,6 +225,33 @@ bool model_is_stake_beside(const struct record *r, const struct record *member)
     return r->type == COMMAND_BET && r->amount_minor > 0 && is_of_play(r, member);
 }
 
+/* Level 11: whether a payment for the whole play stands. An earlier play of the round reaches from
+ * the bet to the first bet after a result. */
+static bool play_has_paid(struct model *m, const struct record *bet)
+{
+    const uint64_t since = model_round(m, bet->principal, bet->player, bet->round)->leg_since;
+    bool has_result = false;
+
+    for (uint64_t seq = bet->seq < since ? bet->seq : since + (since == 0); seq <= m->seq; seq++) {
+        const struct record *r = &m->records[seq - 1];
+
+        if (r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED && has_result &&
+            bet->seq < since && is_in_round(r, bet->principal, bet->round) &&
+            slice_equal(r->player, bet->player)) {
+            return false;
+        }
+        if ((r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) && is_of_play(r, bet) &&
+            model_stands(m, r)) {
+            has_result |= model_is_result(r->bet, r->win_kind);
+            if (r->amount_minor > 0 &&
+                (r->bet.len > 0 ? m->notes[seq - 1].is_for_round : r->win_kind != WIN_PROMO)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 bool model_has_won(struct model *m, const struct record *bet)
 {
     for (const struct record *r = newest_of(m, bet->player); r != NULL; r = older_than(m, r)) {
@@ -220,15 +263,15 @@ bool model_has_won(struct model *m, const struct record *bet)
     if (!model_is_stake_beside(bet, bet)) {
         return false;
     }
-    return model_stakes_of_play(m, bet).has_paid;
+    return m->level_11 ? play_has_paid(m, bet) : model_stakes_of_play(m, bet).has_paid;
 }
 
 /* ---- What reports list ---- */
 
 /* Whether a win of level 10 stands that names only this round. The ledger cannot tell which wins
  * are older, so the reversal of an older one cancels a newer one too. */
-static bool has_unnamed_win(struct model *m, struct slice provider, struct slice player,
-                            struct slice round)
+bool model_has_unnamed_win(struct model *m, struct slice provider, struct slice player,
+                           struct slice round)
 {
     unsigned reversals = 0;
 
@@ -241,10 +284,12 @@ static bool has_unnamed_win(struct model *m, struct slice provider, struct slice
             !is_in_round(win, provider, round)) {
             continue;
         }
-        if (r == win && reversals == 0) {
+        const bool pays = r == win || r->reinstates;
+
+        if (pays && reversals == 0) {
             return true;
         }
-        reversals = r == win ? reversals - 1 : reversals + 1;
+        reversals = pays ? reversals - 1 : reversals + 1;
     }
     return false;
 }
@@ -256,7 +301,7 @@ bool model_strands_unnamed_win(struct model *m, const struct record *bet)
         .principal = bet->principal, .player = bet->player, .currency = round->currency};
 
     if (!m->level_10 || !model_is_stake_beside(bet, bet) ||
-        !(has_unnamed_win(m, bet->principal, bet->player, bet->round) ||
+        !(model_has_unnamed_win(m, bet->principal, bet->player, bet->round) ||
           model_standing_settle(m, &names, bet->round) != NULL)) {
         return false;
     }
@@ -271,7 +316,7 @@ bool model_rejects_paid_bet(struct model *m, const struct deed *d)
     const struct command *bet = d->c;
 
     return (model_is_overtaken(m, bet) && !model_has_tombstone(m, d)) ||
-           (d->asked > 0 && has_unnamed_win(m, bet->principal, bet->player, bet->round) &&
+           (d->asked > 0 && model_has_unnamed_win(m, bet->principal, bet->player, bet->round) &&
             model_leg(m, bet->principal, bet->player, bet->round).first_bet == 0);
 }
 

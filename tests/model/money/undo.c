@@ -41,7 +41,12 @@ enum verdict model_undo_bet(struct model *m, struct deed *d, const struct record
 enum verdict model_undo_win(struct model *m, struct deed *d, const struct record *win)
 {
     uint64_t seq = win->held ? model_end(m, win, "release")->transaction.seq : win->seq;
+    const uint64_t retaken_by = transaction_of(m, win)->retaken_by;
 
+    if (retaken_by != 0 && win->credit.kind == ACCOUNT_PLAYER) { /* it came back in full */
+        return model_take_credit(m, d, &m->records[retaken_by - 1],
+                                 m->records[retaken_by - 1].amount_minor);
+    }
     if (win->type == COMMAND_SETTLE || m->notes[win->seq - 1].settle_seq != 0) {
         return model_undo_settled(m, d, win);
     }
@@ -115,4 +120,27 @@ enum verdict model_take_stake(struct model *m, struct deed *d, const struct reco
     d->bonus.from_house =
         -smaller(m->notes[refund->seq - 1].bonus.from_house, freed > 0 ? freed : 0);
     return model_take_credit(m, d, refund, refund->amount_minor);
+}
+
+enum verdict model_book_again(struct model *m, struct deed *d, const struct record *entry)
+{
+    const struct record *undo = &m->records[transaction_of(m, entry)->rolled_by - 1];
+    int64_t written_off = 0;
+
+    model_reinstate(d, entry);
+    if (entry->debit.kind == ACCOUNT_PLAYER) {
+        return model_take_credit(m, d, undo, d->asked);
+    }
+    for (const struct posting *p = undo->postings; p < undo->postings + undo->n_postings; p++) {
+        if (p->debit.kind == ACCOUNT_HOUSE && p->credit.kind == ACCOUNT_PROVIDER) {
+            written_off = p->amount_minor;
+        }
+    }
+    const enum verdict verdict = model_move(m, d, d->debit, d->credit, d->asked - written_off);
+
+    model_move(m, d, d->debit, shortfall_account(), written_off);
+    model_split_retake(m, d, entry);
+    return verdict == VERDICT_APPLIED ? model_pay_bonus(m, d, d->asked - written_off,
+                                                        (struct m_claim){.credit_seq = undo->seq})
+                                      : verdict;
 }

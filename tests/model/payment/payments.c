@@ -150,9 +150,12 @@ static struct m_transaction *counterpart(struct model *m, const struct command *
                                   ? find_payment(m, c, c->id, true, true)
                                   : model_transaction(m, c->gateway, c->player, c->id);
     const struct record *r = t != NULL && t->seq != 0 ? &m->records[t->seq - 1] : NULL;
+    const bool shares_rejection =
+        m->level_11 && c->type == COMMAND_DEPOSIT && m->call.type != COMMAND_PAYMENT;
 
     if (model_principal(m, c->gateway)->role != ROLE_GATEWAY || !matches(m, c, r) ||
-        !is_players(c, r) || r->type != c->type || r->verdict != VERDICT_APPLIED || t->is_paired) {
+        !is_players(c, r) || r->type != c->type || t->is_paired ||
+        (r->verdict != VERDICT_APPLIED && !shares_rejection)) {
         return NULL;
     }
     return takes_back_deposit(c->type) && was_credited_twice(m, c, r) ? NULL : t;
@@ -238,6 +241,20 @@ bool model_pair(struct model *m, const struct command *c, struct outcome *o)
     return true;
 }
 
+void model_pair_rejection(struct model *m, const struct command *c, const struct outcome *o)
+{
+    const struct record *r = &o->record;
+
+    if (o->has_record && r->type == COMMAND_DEPOSIT && record_is(r, "unpaid") &&
+        slice_equal(c->principal, c->gateway) && !slice_equal(r->principal, c->gateway) &&
+        !transaction_of(m, r)->is_paired) {
+        model_touch(m, model_alias(m, c, c->id), sizeof(uint64_t));
+        model_touch(m, transaction_of(m, r), sizeof(struct m_transaction));
+        *model_alias(m, c, c->id) = r->seq;
+        transaction_of(m, r)->is_paired = m->call.pairs = true;
+    }
+}
+
 int64_t model_taken_from(struct model *m, uint64_t deposit_seq)
 {
     int64_t taken = 0;
@@ -277,7 +294,7 @@ const struct m_transaction *model_lookup(struct model *m, const struct query *q)
     size_t at = q->id.len;
     struct command c;
 
-    if (model_evidence(m, own) != NULL) {
+    if (own->seq != 0) {
         return own;
     }
     while (at > 0 && q->id.base[at - 1] != ':') {
@@ -292,6 +309,9 @@ const struct m_transaction *model_lookup(struct model *m, const struct query *q)
         if (end->transaction.seq != 0) {
             return &end->transaction;
         }
+    }
+    if (own->rolled_by != 0) { /* a tombstone hides no derived id */
+        return own;
     }
     command_init(&c);
     c.principal = q->principal;
@@ -368,14 +388,14 @@ static bool is_misnamed_appeal(struct model *m, const struct command *c)
     return true;
 }
 
-/* What the standing refunds of the deposit have asked for. */
-static wide_sum refunded(struct model *m, const struct record *deposit)
+/* What the deposit's standing refunds, or its chargebacks, have asked for. */
+static wide_sum taken_by(struct model *m, enum command_type type, const struct record *deposit)
 {
     wide_sum minor = 0;
 
     for (const struct record *r = newest_of(m, deposit->player); r != deposit;
          r = older_than(m, r)) {
-        if (r->type == COMMAND_REFUND && r->verdict == VERDICT_APPLIED &&
+        if (r->type == type && r->verdict == VERDICT_APPLIED &&
             m->notes[r->seq - 1].deposit_seq == deposit->seq) {
             minor += r->requested_minor - model_returned(m, r);
         }
@@ -413,8 +433,10 @@ enum verdict model_decide_chargeback(struct model *m, struct deed *d)
     }
     /* A payment event reports money that has moved already. */
     most = m->call.type == COMMAND_PAYMENT ? INT64_MAX : deposit->amount_minor;
-    if (m->level_10 && c->type == COMMAND_CHARGEBACK && command_has_amount(c)) {
-        const wide_sum raised = most + refunded(m, deposit);
+    if ((c->type == COMMAND_REFUND ? m->level_11 : m->level_10) && command_has_amount(c)) {
+        const wide_sum raised =
+            most +
+            taken_by(m, c->type == COMMAND_REFUND ? COMMAND_CHARGEBACK : COMMAND_REFUND, deposit);
 
         most = raised < INT64_MAX ? (int64_t)raised : INT64_MAX;
     }

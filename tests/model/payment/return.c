@@ -1,7 +1,7 @@
 /* A payout that comes back. */
 #include "tests/model/payment/rules.h"
 
-static int64_t returned_of(const struct model *m, const struct record *confirmation)
+int64_t model_returned_of(const struct model *m, const struct record *confirmation)
 {
     int64_t minor = 0;
 
@@ -23,7 +23,7 @@ static void decide_return(struct model *m, struct deed *d, const struct record *
     } else if (seq == 0 || m->records[seq - 1].verdict != VERDICT_APPLIED) {
         o->verdict = VERDICT_NOT_PAID_OUT;
     } else if (d->asked >
-               m->records[seq - 1].requested_minor - returned_of(m, &m->records[seq - 1])) {
+               m->records[seq - 1].requested_minor - model_returned_of(m, &m->records[seq - 1])) {
         o->verdict = VERDICT_EXCEEDS_PAYOUT;
     } else if ((o->verdict = model_move(m, d, d->debit, d->credit, d->asked)) != VERDICT_APPLIED) {
         model_decline(m, d, o->verdict, o);

@@ -46,5 +46,9 @@ void model_return(struct model *m, const struct command *c, struct outcome *o);
 /* dialect/payment_event.c: true if the reversal names a refund of an unallocated payment by staff.
  */
 bool model_reopen(struct model *m, const struct command *c, struct outcome *o);
+/* After a replay: a gateway's first report of a deposit that was rejected for another sender. */
+void model_pair_rejection(struct model *m, const struct command *c, const struct outcome *o);
+/* What has come back of a payout. */
+int64_t model_returned_of(const struct model *m, const struct record *confirmation);
 
 #endif

@@ -211,7 +211,8 @@ void model_after_rule(struct model *m, const struct command *c, struct outcome *
         verdict == VERDICT_STALE || verdict == VERDICT_TOTAL_DIFFERS ||
         verdict == VERDICT_PLAYER_CHANGED || verdict == VERDICT_SETTLE_STANDS ||
         verdict == VERDICT_BET_HAS_RESULT || verdict == VERDICT_WHICH_WIN ||
-        verdict == VERDICT_FEE_UNCLEAR ||
+        verdict == VERDICT_FEE_UNCLEAR || verdict == VERDICT_WHICH_VERSION ||
+        verdict == VERDICT_ALREADY_RESOLVED || verdict == VERDICT_OTHER_ROW ||
         (verdict_status(verdict) == 503 && verdict != VERDICT_CLUSTER_CLOSED)) {
         return;
     }

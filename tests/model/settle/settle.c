@@ -3,6 +3,7 @@
 #include "tests/model/settle/rules.h"
 #include "tests/model/bonus/rules.h"
 #include "tests/model/staff/rules.h"
+#include "tests/model/voids/rules.h"
 
 static bool is_of_round(const struct record *r, struct slice provider, struct slice round)
 {
@@ -388,7 +389,9 @@ static enum verdict decide(struct model *m, struct deed *d, const struct command
     }
     if (m->level_10 && c->bet.len == 0 && !m->call.has_waiver &&
         (model_fate_of_round(m, d->c) != HOLD_CAUSE_NONE ||
-         (d->asked > 0 && model_has_voided_stake(m, d->c)))) {
+         (m->level_11 ? model_versions(m, model_play_of_round(m, c->provider, c->player, c->round))
+                            .has_voided_stake
+                      : d->asked > 0 && model_has_voided_stake(m, d->c)))) {
         return VERDICT_INVALID_BET;
     }
     for (const struct record *r = newest_of(m, c->player); r != NULL; r = older_than(m, r)) {
@@ -531,6 +534,10 @@ enum verdict model_replace(struct model *m, struct deed *d)
          model_live_bonus(m, c->player, c->currency) != 0)) {
         in_doubt = true;
         d->cause = d->stake_fate;
+    }
+    if (m->level_11 && (d->play != NULL || d->stake_fate == HOLD_CAUSE_STAKE_VOIDED)) {
+        in_doubt = true;
+        d->cause = HOLD_CAUSE_AFTER_VOID;
     }
     d->withheld = in_doubt || replaced > 0;
     d->review_minor = in_doubt ? d->asked : d->review_minor;

@@ -1,49 +1,51 @@
-/* Level 10: a release takes a voided stake again, and a later void gives that stake back. */
+/* Staff undo a void, or void again. At level 10, a release looks for the stakes of its win. */
 #include "tests/model/dialect/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/staff/rules.h"
 
-enum verdict model_move_stake(struct model *m, const struct command *c, uint64_t bet_seq,
+enum verdict model_move_again(struct model *m, const struct command *c, uint64_t seq,
                               struct outcome *o)
 {
-    const struct record bet = m->records[bet_seq - 1];
-    const bool retakes = !model_stands(m, &bet);
+    const struct record entry = m->records[seq - 1];
+    const bool retakes = transaction_of(m, &entry)->rolled_by != 0;
     const char *category = retakes ? "retake" : "void_again";
     const struct command step = {.type = COMMAND_ROLLBACK,
                                  .origin = c->origin,
-                                 .principal = bet.principal,
-                                 .id = model_numbered_id(m, bet.id, category),
-                                 .player = bet.player,
-                                 .currency = bet.currency,
-                                 .original = bet.id,
+                                 .principal = entry.principal,
+                                 .id = model_numbered_id(m, entry.id, category),
+                                 .player = entry.player,
+                                 .currency = entry.currency,
+                                 .original = entry.id,
                                  .key = c->key,
                                  .reason = c->reason,
                                  .category = slice_of(category)};
     struct deed d = {.c = &step,
-                     .own = model_transaction(m, bet.principal, bet.player, step.id),
-                     .currency = bet.currency,
-                     .scale = bet.scale,
-                     .asked = bet.amount_minor,
-                     .debit = bet.credit,
-                     .credit = bet.debit,
-                     .marks = retakes ? NULL : transaction_of(m, &bet),
-                     .round = bet.round,
-                     .game = bet.game,
+                     .own = model_transaction(m, entry.principal, entry.player, step.id),
+                     .currency = entry.currency,
+                     .scale = entry.scale,
+                     .asked = entry.amount_minor,
+                     .debit = entry.credit,
+                     .credit = entry.debit,
+                     .marks = retakes ? NULL : transaction_of(m, &entry),
+                     .round = entry.round,
+                     .game = entry.game,
                      .actor = c->principal};
-    struct policy *policy = &model_principal(m, bet.principal)->policy;
+    struct policy *policy = &model_principal(m, entry.principal)->policy;
     const enum shortfall shortfall = policy->shortfall;
 
     policy->shortfall = retakes ? SHORTFALL_DEBT : shortfall;
-    o->verdict = retakes ? model_take_stake(m, &d, &m->records[bet_seq - 1])
-                         : model_reverse(m, &d, &m->records[bet_seq - 1]);
+    o->verdict = !retakes                    ? model_reverse(m, &d, &m->records[seq - 1])
+                 : entry.type == COMMAND_BET ? model_take_stake(m, &d, &m->records[seq - 1])
+                                             : model_book_again(m, &d, &m->records[seq - 1]);
     policy->shortfall = shortfall;
     if (o->verdict != VERDICT_APPLIED) {
         model_decline(m, &d, o->verdict, o);
         return o->verdict;
     }
     if (retakes) {
-        model_touch(m, transaction_of(m, &bet), sizeof(struct m_transaction));
-        transaction_of(m, &bet)->rolled_by = 0;
+        model_touch(m, transaction_of(m, &entry), sizeof(struct m_transaction));
+        transaction_of(m, &entry)->rolled_by = 0;
+        transaction_of(m, &entry)->retaken_by = entry.type != COMMAND_BET ? m->seq + 1 : 0;
     }
     model_write_down(m, &d, VERDICT_APPLIED, o);
     return VERDICT_APPLIED;
@@ -141,7 +143,7 @@ enum verdict model_restore_stake(struct model *m, const struct command *c, uint6
     *is_stakeless = false;
     for (uint64_t seq = play.from; seq < play.to && verdict == VERDICT_APPLIED; seq++) {
         if (is_retaken(m, &play, &win, &m->records[seq - 1])) {
-            verdict = model_move_stake(m, c, seq, &(struct outcome){0});
+            verdict = model_move_again(m, c, seq, &(struct outcome){0});
         }
     }
     return verdict;

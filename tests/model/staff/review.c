@@ -3,6 +3,7 @@
 #include "tests/model/money/rules.h"
 #include "tests/model/settle/rules.h"
 #include "tests/model/staff/rules.h"
+#include "tests/model/voids/rules.h"
 
 enum { VOID_ENTRIES_MAX = 1000 };
 
@@ -21,7 +22,8 @@ bool model_stands(struct model *m, const struct record *r)
 
 bool model_win_is_held(struct model *m, const struct record *win)
 {
-    return win->held && model_stands(m, win) && model_end(m, win, "release")->transaction.seq == 0;
+    return win->held && model_stands(m, win) && transaction_of(m, win)->retaken_by == 0 &&
+           model_end(m, win, "release")->transaction.seq == 0;
 }
 
 /* Checks c->if_seq against the round of the transaction. */
@@ -63,7 +65,7 @@ static bool is_voidable(struct model *m, const struct record *r)
         return model_stands(m, r);
     }
     return m->level_10 ? r->verdict == VERDICT_APPLIED && transaction_of(m, r)->rolled_by == 0 &&
-                             !may_be_returned(m, r)
+                             (m->level_11 || !may_be_returned(m, r))
                        : model_win_is_held(m, r);
 }
 
@@ -73,7 +75,7 @@ static void void_one(struct model *m, const struct command *c, const struct reco
     struct command full;
     struct deed d = model_follow_up(c, original, model_end(m, original, "void"), &full);
     const bool can_void = is_voidable(m, original);
-    const bool is_retaken = d.own->seq != 0 && original->type == COMMAND_BET && can_void;
+    const bool is_retaken = d.own->seq != 0 && can_void;
 
     if (d.own->seq != 0 && !is_retaken) {
         model_first_answer(m, d.own, c->origin, o);
@@ -91,7 +93,7 @@ static void void_one(struct model *m, const struct command *c, const struct reco
         return;
     }
     if (is_retaken) {
-        model_move_stake(m, c, original->seq, o);
+        model_move_again(m, c, original->seq, o);
         return;
     }
     full.type = COMMAND_ROLLBACK;
@@ -104,6 +106,46 @@ static void void_one(struct model *m, const struct command *c, const struct reco
     } else if (o->verdict != VERDICT_INVALID_STATE) {
         model_decline(m, &d, o->verdict, o);
     }
+}
+
+/* Level 11: the adjustments that go with the entry are voided before it, all or none. */
+static void void_with_adjustments(struct model *m, const struct command *c, uint64_t seq,
+                                  struct outcome *o)
+{
+    const struct outcome blank = {.at_ms = m->clock_ms};
+    struct m_voiding voiding = {.was_over = model_round_is_over(m, &m->records[seq - 1])};
+    uint64_t seqs[ITEMS_MAX];
+    unsigned n = 0;
+    struct command unguarded;
+
+    for (uint64_t i = 0; i < m->seq; i++) {
+        if (model_goes_with(m, &m->records[i], &m->records[seq - 1])) {
+            seqs[n++] = i + 1;
+        }
+    }
+    memcpy(&unguarded, c, offsetof(struct command, currencies));
+    unguarded.if_seq = 0;
+    o->verdict = c->if_seq != 0 ? guard_of(m, c, &m->records[seq - 1]) : VERDICT_APPLIED;
+    const struct m_mark mark = model_try(m);
+
+    for (unsigned i = 0; i <= n && o->verdict == VERDICT_APPLIED; i++) {
+        *o = blank;
+        void_one(m, &unguarded, &m->records[(i < n ? seqs[i] : seq) - 1], o);
+    }
+    if (o->verdict != VERDICT_APPLIED) {
+        model_undo(m, mark);
+        return;
+    }
+    model_keep(m);
+    model_join_void(m, seq, &voiding);
+    for (unsigned i = 0; i < n; i++) {
+        model_join_void(m, seqs[i], &voiding);
+    }
+}
+
+static bool joins_play(struct model *m, const struct record *r)
+{
+    return m->level_11 && r->type != COMMAND_SETTLE && is_voidable(m, r);
 }
 
 /* A step in the release of the missing win. What the player lacks is lent. */
@@ -122,9 +164,8 @@ static enum verdict void_settle(struct model *m, const struct command *c, uint64
     return o.verdict;
 }
 
-/* `voided` is the seq of the settle that the win replaces, or 0. */
-static void pay_out(struct model *m, const struct command *c, uint64_t seq, uint64_t voided,
-                    const char *category, struct outcome *o)
+void model_pay_out(struct model *m, const struct command *c, uint64_t seq, uint64_t voided,
+                   const char *category, struct outcome *o)
 {
     const struct record *win = &m->records[seq - 1];
     struct command full;
@@ -143,11 +184,15 @@ static void release_in_steps(struct model *m, const struct command *c, uint64_t 
                              uint64_t voided, const char *category, struct outcome *o)
 {
     const struct m_mark mark = model_try(m);
-    bool is_stakeless = false;
+    bool is_stakeless = false, has_retake = false;
 
-    o->verdict = m->level_10 ? model_restore_stake(m, c, seq, &is_stakeless) : VERDICT_APPLIED;
-    const bool has_retake = m->seq > mark.seq;
-
+    o->verdict = VERDICT_APPLIED;
+    if (m->level_11) {
+        o->verdict = model_before_release(m, c, seq, &is_stakeless, &has_retake);
+    } else if (m->level_10) {
+        o->verdict = model_restore_stake(m, c, seq, &is_stakeless);
+        has_retake = m->seq > mark.seq;
+    }
     if (o->verdict == VERDICT_APPLIED && voided != 0) {
         o->verdict = void_settle(m, c, voided);
     }
@@ -155,7 +200,7 @@ static void release_in_steps(struct model *m, const struct command *c, uint64_t 
         model_undo(m, mark);
         return;
     }
-    pay_out(m, c, seq, voided, category, o);
+    model_pay_out(m, c, seq, voided, category, o);
     m->notes[m->seq - 1].lacks_stake = is_stakeless;
     m->notes[m->seq - 1].has_retake = has_retake;
     model_keep(m);
@@ -203,7 +248,7 @@ void model_try_release(struct model *m, const struct record *win)
                               .original = win->id};
 
     if (model_under_review(m, win) > 0) {
-        pay_out(m, &c, win->seq, 0, "", &(struct outcome){0});
+        model_pay_out(m, &c, win->seq, 0, "", &(struct outcome){0});
     }
 }
 
@@ -217,6 +262,8 @@ void model_review(struct model *m, const struct command *c, struct outcome *o)
     } else if (original == NULL ||
                (c->player.len > 0 && !slice_equal(c->player, original->player))) {
         o->verdict = VERDICT_UNKNOWN_TRANSACTION;
+    } else if (c->type == COMMAND_VOID && joins_play(m, original)) {
+        void_with_adjustments(m, c, original->seq, o);
     } else if (c->type == COMMAND_VOID) {
         void_one(m, c, original, o);
     } else {
@@ -265,36 +312,75 @@ static bool is_fee_of_win(struct model *m, struct round_void *v, const struct re
     return has_standing && !is_unclear;
 }
 
+static void void_as_step(struct model *m, struct round_void *v, const struct record *r)
+{
+    struct m_voiding voiding = {m->call.play, true, m->level_11 && model_round_is_over(m, r)};
+    const bool joins = joins_play(m, r);
+    const uint64_t seq = r->seq;
+
+    void_one(m, v->c, r, &v->last);
+    if (joins && v->last.verdict == VERDICT_APPLIED) {
+        model_join_void(m, seq, &voiding);
+        m->call.play = voiding.play;
+    }
+}
+
 /* Bets and fees first: what they return helps to pay the wins back. */
 static bool void_each(struct model *m, void *context)
 {
-    enum { BETS, FEES, WINS };
+    enum { BETS, FEES, ADJUSTMENTS, WINS };
     struct round_void *v = context;
 
     v->last.verdict = VERDICT_APPLIED;
+    m->call.play = NULL;
     for (unsigned turn = BETS; turn <= WINS; turn++) {
-        const size_t n = turn == FEES ? m->seq : v->n; /* a fee may name no round */
+        const bool searches = turn == FEES && !m->level_11; /* a fee may name no round */
+        const size_t n = searches ? m->seq : v->n;
 
         for (size_t i = 0; i < n && v->last.verdict == VERDICT_APPLIED; i++) {
             const size_t at = turn == WINS && v->had_settle ? n - 1 - i : i;
-            const struct record *r = &m->records[turn == FEES ? i : v->seqs[at] - 1];
-            const bool is_due = turn == BETS ? r->type == COMMAND_BET
-                                : turn == FEES
-                                    ? is_fee_of_win(m, v, r)
-                                    : r->type == COMMAND_WIN || r->type == COMMAND_SETTLE;
+            const struct record *r = &m->records[searches ? i : v->seqs[at] - 1];
+            const bool adjusts = m->level_11 && r->type == COMMAND_ADJUST;
+            const bool is_due[] = {
+                [BETS] = r->type == COMMAND_BET,
+                [FEES] =
+                    searches ? is_fee_of_win(m, v, r) : adjusts && r->debit.kind == ACCOUNT_PLAYER,
+                [ADJUSTMENTS] = adjusts && r->credit.kind == ACCOUNT_PLAYER,
+                [WINS] = r->type == COMMAND_WIN || r->type == COMMAND_SETTLE,
+            };
 
-            if (is_due && is_voidable(m, r)) {
-                void_one(m, v->c, r, &v->last);
+            if (is_due[turn] && is_voidable(m, r)) {
+                void_as_step(m, v, r);
             }
         }
     }
     return v->last.verdict == VERDICT_APPLIED;
 }
 
+static enum verdict void_together(struct model *m, struct round_void *v)
+{
+    const struct m_mark mark = model_try(m);
+
+    if (model_net(m, v->c->player, void_each, v)) {
+        model_keep(m);
+    } else {
+        model_undo(m, mark);
+    }
+    return v->last.verdict;
+}
+
+enum verdict model_void_entries(struct model *m, const struct command *c, const uint64_t *seqs,
+                                size_t n)
+{
+    struct round_void v = {.c = c, .n = n, .had_settle = true};
+
+    memcpy(v.seqs, seqs, n * sizeof *seqs);
+    return void_together(m, &v);
+}
+
 enum verdict model_void_round(struct model *m, const struct command *c)
 {
     struct round_void v = {.c = c};
-    struct m_mark mark;
 
     if (m->indexing) {
         return VERDICT_INDEXING;
@@ -310,13 +396,10 @@ enum verdict model_void_round(struct model *m, const struct command *c)
             v.had_settle |= r->type == COMMAND_SETTLE;
         }
     }
-    mark = model_try(m);
-    if (model_net(m, c->player, void_each, &v)) {
-        model_keep(m);
-    } else {
-        model_undo(m, mark);
-    }
-    return v.last.verdict;
+    const enum verdict verdict =
+        m->level_11 ? model_add_adjustments(m, v.seqs, &v.n, VOID_ENTRIES_MAX) : VERDICT_APPLIED;
+
+    return verdict == VERDICT_APPLIED ? void_together(m, &v) : verdict;
 }
 
 enum verdict model_guard_of_play(struct model *m, const struct record *win, uint64_t seen)

@@ -27,6 +27,7 @@ static bool is_staff_action(const struct command *c)
     case COMMAND_CORRECTION:
     case COMMAND_WIN_RELEASE:
     case COMMAND_VOID:
+    case COMMAND_RESOLVE:
     case COMMAND_ROUND_VOID:
     case COMMAND_SETTLE:
     case COMMAND_SETTLE_FINAL:

@@ -85,6 +85,7 @@ static bool assigns_a_part(const struct model *m, const struct record *r)
 static int64_t value_of(const struct model *m, const struct record *r)
 {
     const struct record *whole = r;
+    uint64_t row_seq;
 
     /* A settle's void and the release of its win count as the larger of the two. */
     if (record_is(r, CATEGORY_MISSING_WIN)) {
@@ -98,6 +99,9 @@ static int64_t value_of(const struct model *m, const struct record *r)
     if (r->verdict != VERDICT_APPLIED || ends_assignment(m, r) ||
         (r->type == COMMAND_BONUS_END && r->bonus.state == BONUS_EXPIRED)) {
         return 0;
+    }
+    if (r->type == COMMAND_CORRECTION && slice_number(r->original, &row_seq) == 0) {
+        return MAX(r->requested_minor, m->records[row_seq - 1].requested_minor);
     }
     if (r->type == COMMAND_BONUS_GRANT && r->terms.spins_provider.len > 0) {
         return MAX(r->requested_minor, r->terms.max_conversion.digits);

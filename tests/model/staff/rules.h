@@ -62,17 +62,23 @@ bool model_staff_known(struct model *m, const struct command *c);
 /* Whether the record is an applied bet, win or held adjustment that is not reversed. */
 bool model_stands(struct model *m, const struct record *r);
 bool model_win_is_held(struct model *m, const struct record *win);
-/* Releases a held win in a trial that is undone. */
+/* Releases a held credit. `voided` is the seq of the settle that it replaces, or 0. */
+void model_pay_out(struct model *m, const struct command *c, uint64_t seq, uint64_t voided,
+                   const char *category, struct outcome *o);
+/* Releases a held win without a person, for example in a trial that is undone. */
 void model_try_release(struct model *m, const struct record *win);
 void model_review(struct model *m, const struct command *c, struct outcome *o); /* void, release */
 /* Appends the rollbacks of a round void: all of them, or none. */
 enum verdict model_void_round(struct model *m, const struct command *c);
+/* The same for these entries, which are sorted. */
+enum verdict model_void_entries(struct model *m, const struct command *c, const uint64_t *seqs,
+                                size_t n);
 /* For the approved void of a win: stale if anything but play has followed `seen` in its round. */
 enum verdict model_guard_of_play(struct model *m, const struct record *win, uint64_t seen);
 
 /* retake.c */
-/* As a step of `c`: takes the stake of a voided bet again, or voids one that was so taken. */
-enum verdict model_move_stake(struct model *m, const struct command *c, uint64_t bet_seq,
+/* As a step of `c`: books a voided entry again, or voids one that was so booked. */
+enum verdict model_move_again(struct model *m, const struct command *c, uint64_t seq,
                               struct outcome *o);
 /* Before a release: takes the win's voided stakes again, or says that the win stays without any. */
 enum verdict model_restore_stake(struct model *m, const struct command *c, uint64_t win_seq,
