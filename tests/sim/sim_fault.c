@@ -78,6 +78,8 @@ const char *count_name(enum sim_count c)
         [COUNT_RETAKE] = "retake",
         [COUNT_VOID_AGAIN] = "void-again",
         [COUNT_PAIRED_REPORT] = "paired-report",
+        [COUNT_VERSION] = "version",
+        [COUNT_EARLY_WIN] = "early-win",
         [COUNT_BREAK] = "break",
         [COUNT_WELCOME_OFFER] = "welcome-offer",
         [COUNT_SPIN_SETTLE] = "spin-settle",

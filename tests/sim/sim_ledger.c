@@ -354,10 +354,13 @@ static struct expected expect_chargeback(struct ledger *l, struct decided *depos
                                          const struct record *r)
 {
     const bool ignores_refunds = r->type == COMMAND_CHARGEBACK && l->level >= FEATURE_LEVEL_10;
+    const bool ignores_chargebacks = r->type == COMMAND_REFUND && l->level >= FEATURE_LEVEL_11;
     const int64_t minor = r->requested_minor;
+    const int64_t counted_minor = ignores_refunds ? deposit->taken_minor - deposit->refunded_minor
+                                  : ignores_chargebacks ? deposit->refunded_minor
+                                                        : deposit->taken_minor;
 
-    if (minor > deposit->amount_minor - deposit->taken_minor +
-                    (ignores_refunds ? deposit->refunded_minor : 0)) {
+    if (minor > deposit->amount_minor - counted_minor) {
         return (struct expected){.verdict = VERDICT_EXCEEDS_DEPOSIT};
     }
     deposit->taken_minor += minor;

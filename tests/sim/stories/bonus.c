@@ -153,18 +153,32 @@ static bool stands(const struct slot *s)
     return s->decided && s->verdict == VERDICT_APPLIED && !s->reversed;
 }
 
+static int64_t sign_of(const struct story *s, unsigned slot)
+{
+    return !stands(&s->slots[slot]) ? 0 : slot == bet_of(slot) ? -1 : 1;
+}
+
+static int64_t value_of(const struct story *s)
+{
+    int64_t value = amount_of(s, BONUS);
+
+    for (unsigned slot = BET; slot <= PLAYED_WIN; slot++) {
+        value += sign_of(s, slot) * s->slots[slot].bonus_minor;
+    }
+    return value;
+}
+
 /* States all of the player's money, from what stands. */
 static void add_up(const struct story *s, struct position *p)
 {
-    int64_t value = amount_of(s, BONUS);
+    const int64_t value = value_of(s);
 
     p->net_minor =
         stands(&s->slots[DEPOSIT]) && !stands(&s->slots[CHARGEBACK]) ? amount_of(s, DEPOSIT) : 0;
     p->review_minor = 0;
     for (unsigned slot = BET; slot <= PLAYED_WIN; slot++) {
-        int64_t sign = !stands(&s->slots[slot]) ? 0 : slot == bet_of(slot) ? -1 : 1;
+        const int64_t sign = sign_of(s, slot);
 
-        value += sign * s->slots[slot].bonus_minor;
         p->net_minor += sign * (amount_of(s, slot) - s->slots[slot].bonus_minor);
         p->review_minor += s->slots[slot].held ? sign * amount_of(s, slot) : 0;
     }
@@ -196,6 +210,28 @@ static enum verdict bet(struct turn *t, unsigned slot)
     return VERDICT_APPLIED;
 }
 
+/* Whether a new win must wait for this bet, which tells how much of it is cash. */
+static bool is_early(const struct turn *t, const struct slot *stake)
+{
+    return t->level >= FEATURE_LEVEL_11 && t->story->bonus == BONUS_ACTIVE && !t->bonus_is_due &&
+           !(stake->decided && stake->verdict == VERDICT_APPLIED);
+}
+
+/* The release follows the answer to the bet. */
+static void release_early_win(struct turn *t, unsigned slot)
+{
+    struct story *s = t->story;
+    struct slot *stake = &s->slots[slot], *win = &s->slots[slot + 1];
+
+    if (stake->overtaken && stands(stake) && stands(win) && win->held) {
+        t->answered = t->position;
+        t->has_sequel = true;
+        win->held = false;
+        win->bonus_minor = amount_of(s, slot + 1) * stake->bonus_minor / amount_of(s, slot);
+        add_up(s, &t->position);
+    }
+}
+
 static enum verdict decide_once(struct turn *t, struct message m)
 {
     struct story *s = t->story;
@@ -225,8 +261,11 @@ static enum verdict decide_once(struct turn *t, struct message m)
                story_lost_stake(t, stake)) {
         own->held = true;
     } else if (m.slot == WIN && s->linked && s->bonus != 0) {
-        own->held = s->bonus == BONUS_CONVERTED && terms_of(s).reviews_late_spins;
+        own->held = s->bonus == BONUS_CONVERTED && terms_of(s).reviews_late_spins &&
+                    (t->level < FEATURE_LEVEL_11 || value_of(s) < CAP_MINOR);
         own->bonus_minor = own->held ? 0 : amount_of(s, WIN);
+    } else if (m.slot != DEPOSIT && is_early(t, stake)) {
+        own->held = stake->overtaken = true;
     } else if (m.slot != DEPOSIT) {
         own->bonus_minor = amount_of(s, m.slot) * stake->bonus_minor / amount_of(s, m.slot - 1);
     }
@@ -271,6 +310,9 @@ static enum verdict decide(struct turn *t, unsigned number)
         slots[m.slot].decided = true;
     }
     add_up(t->story, &t->position);
+    if (m.slot == BET || m.slot == PLAYED_BET) {
+        release_early_win(t, m.slot);
+    }
     return verdict;
 }
 

@@ -1,4 +1,6 @@
 /* A round of two bets, with their wins, rollbacks and voids. */
+#include <assert.h>
+
 #include "tests/sim/stories/story.h"
 
 enum {
@@ -127,6 +129,18 @@ static bool is_in_play(const struct story *s, const struct slot *member, unsigne
     return member->place != 0 && (member->place >= s->second_play) == (place >= s->second_play);
 }
 
+/* Whether the slot is in the round's last leg. A round from below level 3 has only one. */
+static bool is_current(const struct story *s, unsigned slot)
+{
+    return s->slots[slot].place != 0 && (!s->has_legs || s->slots[slot].place >= s->second_play);
+}
+
+static bool leg_has_result(const struct story *s)
+{
+    return (stands(&s->slots[WIN]) && (is_current(s, WIN) || is_current(s, BET))) ||
+           (stands(&s->slots[SIDE_WIN]) && is_current(s, SIDE_WIN));
+}
+
 static unsigned standing_stakes(const struct story *s, unsigned place)
 {
     const struct slot *bet = &s->slots[BET], *side = &s->slots[SIDE_BET];
@@ -165,21 +179,47 @@ static bool lacks_stake(const struct turn *t, unsigned slot, bool has_bet)
         return !has_bet && !stands(bet) && !stands(side) && s->lost_stake;
     }
     if (standing_stakes(s, s->n_placed + 1) > 0) {
-        return !has_bet && s->has_void && is_voided(bet) && is_in_play(s, bet, s->n_placed + 1);
+        return t->level == FEATURE_LEVEL_10 && !has_bet && s->has_void && is_voided(bet) &&
+               is_in_play(s, bet, s->n_placed + 1);
     }
     return !has_bet && (s->lost_stake || bet->place != 0 || side->place != 0);
 }
 
-/* Whether the void of the first bet alone could leave a win without a stake. */
-static bool has_won(const struct story *s)
+/* Whether it is a void that has left a new win without its stake. The newest lost stake counts. */
+static bool is_for_void(const struct story *s, unsigned win)
 {
+    const struct slot *bet = &s->slots[BET], *side = &s->slots[SIDE_BET];
+
+    return s->ended ||
+           (is_voided(bet) && (win == WIN || stands(side) || side->decided_at < bet->decided_at));
+}
+
+/* Whether the void of the first bet alone could leave a win without a stake. */
+static bool has_won(const struct turn *t)
+{
+    const struct story *s = t->story;
     const struct slot *side_win = &s->slots[SIDE_WIN];
     const unsigned place = s->slots[BET].place;
 
-    return stands(&s->slots[WIN]) || (stands(side_win) && is_in_play(s, side_win, place));
+    const bool is_its_win = t->level < FEATURE_LEVEL_11 ? is_in_play(s, side_win, place)
+                            : is_current(s, BET)        ? is_current(s, SIDE_WIN)
+                                                        : side_win->place > place;
+
+    return stands(&s->slots[WIN]) || (stands(side_win) && is_its_win);
 }
 
-/* What the release of a win does first. */
+/* A round that its refunds had left empty opens again. */
+static void take_stake(struct turn *t, unsigned slot)
+{
+    struct story *s = t->story;
+
+    s->closed &= s->ended || !s->has_legs || !is_current(s, slot) || leg_has_result(s) ||
+                 stands(&s->slots[BET]) || stands(&s->slots[SIDE_BET]);
+    s->slots[slot].reversed = false;
+    t->position.net_minor -= s->slots[slot].amount_minor;
+}
+
+/* What the release of a win does first at level 10. */
 static void retake(struct turn *t, unsigned win)
 {
     struct story *s = t->story;
@@ -194,10 +234,201 @@ static void retake(struct turn *t, unsigned win)
         struct slot *bet = &s->slots[slot];
 
         if (is_voided(bet) && (win == WIN ? slot == BET : is_in_play(s, bet, place))) {
-            bet->reversed = false;
-            t->position.net_minor -= bet->amount_minor;
+            take_stake(t, slot);
         }
     }
+}
+
+/* ---- Changed plays, from level 11 ---- */
+
+static bool leg_is_over(const struct story *s)
+{
+    return s->has_legs && (is_current(s, BET) || is_current(s, SIDE_BET)) &&
+           (leg_has_result(s) || s->closed);
+}
+
+/* The bet that the slot names, if that was applied; or else the slot. */
+static unsigned first_of(const struct story *s, unsigned slot)
+{
+    return slot == WIN && s->slots[BET].place != 0 ? BET : slot;
+}
+
+static void join(struct story *s, unsigned play, unsigned slot)
+{
+    s->plays[s->slots[slot].play].members &= ~(1U << slot);
+    s->plays[play].members |= 1U << slot;
+    s->slots[slot].play = play;
+}
+
+static unsigned new_play(struct story *s, bool has_result)
+{
+    assert(s->n_plays + 1 < STORY_PLAYS);
+    s->plays[++s->n_plays].has_result = has_result;
+    return s->n_plays;
+}
+
+static bool awaits_version(const struct slot *win)
+{
+    return win->held && win->held_for_void;
+}
+
+/* Adds what was voided or held below level 11 to `play`, or else to the round's play or a new one.
+ * `named` is the slot that tells of it, or NONE. */
+static unsigned adopt(struct story *s, unsigned play, unsigned named)
+{
+    const unsigned first = first_of(s, named);
+    const bool takes_leg = named == NONE || s->ended || is_current(s, first);
+    unsigned found = named != NONE ? 1U << named | 1U << first : 0;
+    bool has_void = s->ended || s->slots[named].reversed ||
+                    s->slots[named].level >= FEATURE_LEVEL_10 || is_voided(&s->slots[first]);
+
+    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
+        const struct slot *e = &s->slots[slot];
+        const bool is_near =
+            (takes_leg && (s->ended || is_current(s, slot))) || (slot == WIN && first == BET);
+
+        if (is_near && e->play == 0 && e->level < FEATURE_LEVEL_11 &&
+            (e->reversed ? e->by_staff : awaits_version(e))) {
+            found |= 1U << slot;
+            has_void |= e->reversed;
+        }
+    }
+    play = play == 0 && takes_leg ? s->play : play;
+    if (play == 0 && !has_void) {
+        return 0;
+    }
+    play = play != 0 ? play : new_play(s, !takes_leg || (s->has_legs && leg_has_result(s)));
+    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
+        if (found & 1U << slot) {
+            join(s, play, slot);
+        }
+    }
+    if (takes_leg && s->play == 0) {
+        s->play = play;
+        s->has_void = false;
+    }
+    return play;
+}
+
+static unsigned play_of(struct story *s, unsigned slot)
+{
+    const struct slot *e = &s->slots[slot];
+
+    return e->play == 0 && e->level < FEATURE_LEVEL_11 &&
+                   (e->reversed ? e->by_staff : awaits_version(e))
+               ? adopt(s, 0, slot)
+               : e->play;
+}
+
+static unsigned play_of_round(struct story *s)
+{
+    bool may_have_void = s->has_void && is_current(s, BET);
+
+    for (unsigned slot = BET; slot <= SIDE_BET; slot += SIDE_BET - BET) {
+        may_have_void |= is_current(s, slot) && s->slots[slot].level < FEATURE_LEVEL_10;
+    }
+    return s->play == 0 && (s->ended || (s->has_legs && may_have_void)) ? adopt(s, 0, NONE)
+                                                                        : s->play;
+}
+
+/* Whether the provider's next entry continues the play. */
+static bool is_disputed(const struct story *s, unsigned play)
+{
+    bool found = false;
+
+    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
+        const struct slot *e = &s->slots[slot];
+        const bool may_be_rebooked = steps[slot].type == COMMAND_WIN && e->reversed &&
+                                     e->by_staff && e->voided_at > s->plays[play].decided_at;
+
+        found |= (s->plays[play].members & 1U << slot) &&
+                 (is_voided(e) || awaits_version(e) || may_be_rebooked);
+    }
+    return found;
+}
+
+/* For a new bet or win: the play that it continues, or 0. */
+static unsigned find_play(struct story *s, unsigned slot)
+{
+    const unsigned of_bet = first_of(s, slot) != slot ? play_of(s, BET) : 0;
+
+    if (is_disputed(s, of_bet)) {
+        return of_bet;
+    }
+    /* A bet, and a win of a standing bet, do not look for voids from below level 10. */
+    const bool looks =
+        s->has_void || s->ended ||
+        (first_of(s, slot) != slot ? s->slots[BET].play != 0 || s->slots[BET].reversed
+                                   : steps[slot].type == COMMAND_WIN);
+    const unsigned play = looks ? play_of_round(s) : s->play;
+
+    return s->ended || is_disputed(s, play) ? play : 0;
+}
+
+/* `whole_play` is that of the last void by the same round void, or 0. */
+static void join_void(struct story *s, unsigned slot, bool is_whole, unsigned whole_play,
+                      bool was_over)
+{
+    const unsigned first = first_of(s, slot);
+    const bool is_finished = !is_whole && !s->ended && !is_current(s, first);
+    unsigned play = s->slots[slot].play != 0 ? s->slots[slot].play : s->slots[first].play;
+
+    play = play != 0 ? play : whole_play;
+    play = play != 0 || is_finished ? play : play_of_round(s);
+    play = play != 0 ? play : new_play(s, false);
+    s->plays[play].has_result |= was_over || is_finished;
+    join(s, play, slot);
+    if (s->slots[first].play == 0) {
+        join(s, play, first);
+    }
+    if (whole_play == 0 &&
+        (s->slots[first].level < FEATURE_LEVEL_11 || s->leg_level < FEATURE_LEVEL_11)) {
+        adopt(s, play, slot);
+    }
+    s->play = s->play == 0 && !is_finished ? play : s->play;
+}
+
+/* A voided round is one play. */
+static void join_round_void(struct story *s)
+{
+    s->play = s->play != 0 ? s->play : new_play(s, false);
+    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
+        if (s->slots[slot].reversed && s->slots[slot].by_staff) {
+            join(s, s->play, slot);
+        }
+    }
+}
+
+/* The win that replaces this one may name only the round. */
+static void expect_rebooking(struct story *s, unsigned win)
+{
+    const unsigned play = play_of(s, win);
+
+    if (play != 0 && (play_of_round(s) == 0 || (!s->ended && !is_disputed(s, s->play)))) {
+        s->play = play;
+    }
+}
+
+/* What the release of a win does first. */
+static enum verdict undo_voids(struct turn *t, unsigned win)
+{
+    struct story *s = t->story;
+    const unsigned play = awaits_version(&s->slots[win]) ? play_of(s, win) : 0;
+    const unsigned members = s->plays[play].members, other = WIN + SIDE_WIN - win;
+
+    if ((members & 1U << other) && is_voided(&s->slots[other])) {
+        return VERDICT_WHICH_VERSION;
+    }
+    for (unsigned slot = BET; slot <= SIDE_BET; slot += SIDE_BET - BET) {
+        if ((members & 1U << slot) && is_voided(&s->slots[slot])) {
+            take_stake(t, slot);
+        }
+    }
+    if (play != 0) {
+        s->plays[play].decided_at = ++s->clock;
+        s->ended &= s->play != play;
+    }
+    return VERDICT_APPLIED;
 }
 
 /* ---- The provider ---- */
@@ -215,7 +446,8 @@ static void reverse(struct turn *t, unsigned slot, bool by_staff)
     s->reversed = true;
     s->by_staff = by_staff;
     t->story->lost_stake |= steps[slot].type == COMMAND_BET && t->level >= FEATURE_LEVEL_10;
-    t->story->has_void |= slot == BET && by_staff && t->level >= FEATURE_LEVEL_10;
+    t->story->has_void |= slot == BET && by_staff && t->level == FEATURE_LEVEL_10;
+    s->voided_at = ++t->story->clock;
     t->position.net_minor += steps[slot].type == COMMAND_BET ? s->amount_minor : -s->amount_minor;
     end_review(t, s);
 }
@@ -231,8 +463,7 @@ static enum verdict redo_bet(struct turn *t)
     if (t->story->ended) {
         return t->level < FEATURE_LEVEL_3 ? VERDICT_NOT_REVERSIBLE : VERDICT_APPLIED;
     }
-    bet->reversed = false;
-    t->position.net_minor -= bet->amount_minor;
+    take_stake(t, BET);
     return VERDICT_APPLIED;
 }
 
@@ -247,8 +478,13 @@ static enum verdict roll_back(struct turn *t, unsigned slot)
     } else if (stands(original)) {
         t->story->slots[slot].moved = true;
         reverse(t, steps[slot].target, false);
-    } else {
+    } else if (steps[steps[slot].target].type == COMMAND_BET) {
         original->repeated = t->level >= FEATURE_LEVEL_3;
+    } else {
+        original->repeated = true;
+        if (t->level >= FEATURE_LEVEL_11) {
+            expect_rebooking(t->story, steps[slot].target);
+        }
     }
     return VERDICT_APPLIED;
 }
@@ -267,9 +503,19 @@ static enum verdict decide_new_step(struct turn *t, unsigned slot, bool has_bet)
     if (t->story->ended && (!wins || t->level < FEATURE_LEVEL_10)) {
         return VERDICT_ROUND_CLOSED;
     }
+    if (t->story->closed && t->command->type == COMMAND_BET) { /* its void has been undone */
+        return VERDICT_ROUND_CLOSED;
+    }
+    const unsigned play = t->level >= FEATURE_LEVEL_11 ? find_play(t->story, slot) : 0;
+
     s->lacked_stake =
         wins && lacks_stake(t, slot, has_bet) && (!t->story->ended || t->story->lost_stake);
-    s->held = wins && (s->amount_minor > SIM_MAX_WIN_MINOR || lacks_stake(t, slot, has_bet));
+    s->held =
+        wins && (s->amount_minor > SIM_MAX_WIN_MINOR || lacks_stake(t, slot, has_bet) || play != 0);
+    s->held_for_void = t->level < FEATURE_LEVEL_10 || play != 0 ||
+                       (lacks_stake(t, slot, has_bet) && is_for_void(t->story, slot));
+    s->level = t->level;
+    s->decided_at = ++t->story->clock;
     t->position.review_minor += s->held ? s->amount_minor : 0;
     if (story_transfer(t, slot, wins ? 1 : -1) != VERDICT_APPLIED) {
         return s->verdict;
@@ -279,7 +525,16 @@ static enum verdict decide_new_step(struct turn *t, unsigned slot, bool has_bet)
     if (!wins) {
         place_bet(t->story, slot);
     }
+    if (!wins && t->story->plays[t->story->play].has_result) { /* it begins another play */
+        t->story->play = 0;
+    } else if (play != 0) {
+        join(t->story, play, slot);
+        t->story->plays[play].has_result |= wins;
+    }
     s->place = ++t->story->n_placed;
+    if (s->place == 1 || (t->story->has_legs && s->place == t->story->second_play)) {
+        t->story->leg_level = t->level;
+    }
     return VERDICT_APPLIED;
 }
 
@@ -330,13 +585,18 @@ static enum verdict decide_play(struct turn *t, struct message m)
 
 /* ---- Staff ---- */
 
-static enum verdict void_one(struct turn *t, unsigned slot)
+static enum verdict void_one(struct turn *t, unsigned slot, unsigned whole_play)
 {
     struct slot *s = &t->story->slots[slot];
 
     if (stands(s)) {
+        const bool was_over = leg_is_over(t->story);
+
         s->voided = true;
         reverse(t, slot, true);
+        if (t->level >= FEATURE_LEVEL_11) {
+            join_void(t->story, slot, t->command->type == COMMAND_ROUND_VOID, whole_play, was_over);
+        }
     }
     return s->voided ? VERDICT_APPLIED : VERDICT_INVALID_STATE;
 }
@@ -346,10 +606,22 @@ static enum verdict void_round(struct turn *t)
     if (!t->story->opened) {
         return VERDICT_UNKNOWN_ROUND;
     }
-    for (unsigned slot = BET; !t->story->ended && slot <= SIDE_WIN; slot++) {
-        void_one(t, slot);
+    if (t->story->was_voided) {
+        return VERDICT_APPLIED;
     }
-    t->story->ended = true;
+    static const unsigned order[] = {BET, SIDE_BET, WIN, SIDE_WIN};
+    unsigned play = 0;
+
+    for (const unsigned *slot = order; slot < order + 4; slot++) {
+        if (stands(&t->story->slots[*slot])) {
+            void_one(t, *slot, play);
+            play = t->story->slots[*slot].play;
+        }
+    }
+    t->story->ended = t->story->was_voided = t->story->closed = true;
+    if (t->level >= FEATURE_LEVEL_11) {
+        join_round_void(t->story);
+    }
     return VERDICT_APPLIED;
 }
 
@@ -357,7 +629,14 @@ static enum verdict release(struct turn *t, unsigned slot)
 {
     struct slot *win = &t->story->slots[slot];
 
-    if (win->held && t->level >= FEATURE_LEVEL_10) {
+    if (win->held && t->level >= FEATURE_LEVEL_11) {
+        const struct story before = *t->story;
+
+        if (undo_voids(t, slot) != VERDICT_APPLIED) {
+            *t->story = before;
+            return VERDICT_WHICH_VERSION;
+        }
+    } else if (win->held && t->level >= FEATURE_LEVEL_10) {
         retake(t, slot);
     }
     win->released |= win->held;
@@ -376,10 +655,10 @@ static enum verdict decide(struct turn *t, unsigned number)
     case COMMAND_ROUND_VOID:
         return void_round(t);
     case COMMAND_VOID:
-        if (t->level >= FEATURE_LEVEL_10 && m.first == BET && stands(s) && has_won(t->story)) {
+        if (t->level >= FEATURE_LEVEL_10 && m.first == BET && stands(s) && has_won(t)) {
             return VERDICT_BET_HAS_RESULT;
         }
-        return s->decided ? void_one(t, m.first) : VERDICT_UNKNOWN_TRANSACTION;
+        return s->decided ? void_one(t, m.first, 0) : VERDICT_UNKNOWN_TRANSACTION;
     case COMMAND_WIN_RELEASE:
         return s->decided ? release(t, m.first) : VERDICT_UNKNOWN_TRANSACTION;
     default:

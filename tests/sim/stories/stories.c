@@ -180,6 +180,9 @@ static void begin_story(struct world *w, unsigned number)
     if (upgrade_level(w) >= FEATURE_LEVEL_10 && random_chance(&w->random, 350)) {
         t.kind = random_chance(&w->random, 750) ? &story_retake : &story_paired;
     }
+    if (upgrade_level(w) >= FEATURE_LEVEL_11 && random_chance(&w->random, 400)) {
+        t.kind = random_chance(&w->random, 600) ? &story_version : &story_round;
+    }
     s->player = (uint32_t)random_below(&w->random, SIM_PLAYERS);
     if (upgrade_level(w) >= FEATURE_LEVEL_3 && w->stories->n_bonuses < SIM_BONUS_PLAYERS &&
         random_chance(&w->random, 200)) {
@@ -463,7 +466,8 @@ static struct turn turn_of(struct world *w, struct node *n, struct story *s,
                              s->expires_at_ms <= o->at_ms,
                          w->check->phase == CLUSTER_OPEN,
                          w->check->has_waiver,
-                         w->check->phase == CLUSTER_RESEND};
+                         w->check->phase == CLUSTER_RESEND,
+                         .has_sequel = false};
 }
 
 static void check_command(struct world *w, struct node *n, struct request *r,
@@ -497,6 +501,7 @@ static void check_command(struct world *w, struct node *n, struct request *r,
     if (ledger_reach(w->check->rules, s->player, &t.position, &fault) != 0) {
         fail(w, r, fault.text);
     }
+    t.position = t.has_sequel ? t.answered : t.position;
     if (c->type == COMMAND_PLAY) {
         check_play(w, r, &t);
     } else if (o->has_funds && o->record.type != COMMAND_UNALLOCATED &&
@@ -529,6 +534,8 @@ static void check_command(struct world *w, struct node *n, struct request *r,
     w->counts[COUNT_SPIN_SETTLE] += booked && c->type == COMMAND_SETTLE && s->bonus != 0;
     w->counts[COUNT_APPROVAL] += booked && c->type == COMMAND_APPROVE;
     w->counts[COUNT_WIN_RELEASE] += booked && c->type == COMMAND_WIN_RELEASE;
+    w->counts[COUNT_EARLY_WIN] += t.has_sequel;
+    w->counts[COUNT_VERSION] += booked && c->type == COMMAND_RESOLVE;
     w->counts[COUNT_OUTDATED_VIEW] += expected == VERDICT_PLAYER_CHANGED;
     w->counts[COUNT_RECORDS_KEPT] += expected == VERDICT_APPLIED && (c->sets & SET_KEEP_RECORDS);
     w->counts[COUNT_WAITING_BLOCK] +=

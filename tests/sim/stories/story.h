@@ -6,7 +6,7 @@
 #include "tests/sim/sim_check.h"
 #include "tests/sim/sim_upgrade.h"
 
-enum { STORY_SLOTS = 11, STORY_NAME_MAX = 24, STORY_AMOUNT_MAX = 5000 };
+enum { STORY_SLOTS = 11, STORY_PLAYS = 8, STORY_NAME_MAX = 24, STORY_AMOUNT_MAX = 5000 };
 
 /* One transaction of a story, as far as the log has decided it. */
 struct slot {
@@ -21,18 +21,28 @@ struct slot {
     bool overtaken; /* a bet: a win that names it stood when it arrived */
     bool moved;     /* a rollback: it reversed its original */
     bool held, released, voided;
-    bool lacked_stake;          /* a win: it was held for its stake */
-    bool by_staff;              /* a bet: what has reversed it now is a void */
-    bool repeated;              /* a bet: its provider's rollback stands, and has moved nothing */
-    bool replaces;              /* a win: it counts against the settle */
-    bool hinted, ignores_hints; /* of a partial capture */
-    bool from_house;            /* a refund or dispute of an unallocated payment */
-    bool has_outcome, ended;    /* a dispute: the gateway has said; it is reversed for good */
-    uint64_t origin;            /* of the request that created a key or player */
-    int64_t returned_minor;     /* of a refund or dispute */
-    int64_t prepaid_minor;      /* of a win: what a settle had made available */
+    bool lacked_stake;  /* a win: it was held for its stake */
+    bool by_staff;      /* a bet: what has reversed it now is a void */
+    bool repeated;      /* a bet: its provider's rollback stands, and has moved nothing */
+    bool held_for_void; /* a win; also if it was held below level 10, without a cause */
+    unsigned decided_at, voided_at; /* in a round, by the story's clock */
+    unsigned play;                  /* in a round: the last changed play that it has joined, or 0 */
+    bool replaces;                  /* a win: it counts against the settle */
+    bool hinted, ignores_hints;     /* of a partial capture */
+    bool from_house;                /* a refund or dispute of an unallocated payment */
+    bool has_outcome, ended;        /* a dispute: the gateway has said; it is reversed for good */
+    uint64_t origin;                /* of the request that created a key or player */
+    int64_t returned_minor;         /* of a refund or dispute */
+    int64_t prepaid_minor;          /* of a win: what a settle had made available */
     int64_t bonus_minor, wagered_minor; /* its bonus part, and a bet's contribution */
     uint64_t break_until_ms;            /* of a linked account */
+};
+
+/* What staff have voided in one play of a round, and what its provider has sent since. */
+struct story_play {
+    unsigned members; /* bit `1 << slot` */
+    unsigned decided_at;
+    bool has_result;
 };
 
 struct story {
@@ -55,8 +65,14 @@ struct story {
     bool has_void;         /* a round: staff have voided its first bet at level 10 */
     bool lost_stake;       /* a round: a bet was rejected or reversed at level 10 */
     unsigned n_placed, second_play; /* a round: the place of the bet that began that play, or 0 */
-    bool assigned;                  /* a payment; the second account of a person */
-    char refused; /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
+    bool was_voided; /* a round: it has had its void, which a release may have undone */
+    struct story_play plays[STORY_PLAYS]; /* a round, from level 11; [0] stays empty */
+    unsigned n_plays, play, clock;        /* `play` is the one that new entries may continue */
+    unsigned leg_level;                   /* a round: at which its last leg began */
+    char row_seq[24]; /* of the win that stands for a changed play, in decimal */
+    unsigned version; /* that staff have taken of it */
+    bool assigned;    /* a payment; the second account of a person */
+    char refused;     /* whose confirmation was the first to be refused: 'b'ank or 'c'lerk; or 0 */
     bool bank_tried, clerk_tried;               /* to confirm, in vain */
     int64_t remaining_minor, unconfirmed_minor; /* of an unallocated payment */
     char staff_refund_id[STORY_NAME_MAX + 32];  /* of its first refund by staff, or empty */
@@ -89,6 +105,8 @@ struct turn {
     bool is_open;      /* the cluster is neither closed nor resending */
     bool has_waiver;   /* a resent debit that was not deferred has borrowed what it lacked */
     bool is_resending; /* a debt then stops no payout */
+    bool has_sequel;   /* the ledger has booked more after the answer, which shows `answered` */
+    struct position answered;
 };
 
 struct story_kind {
@@ -103,7 +121,8 @@ struct story_kind {
 extern const struct story_kind story_round, story_payment, story_capture, story_grant,
     story_handover, story_settle, story_rebook, story_merge, story_decision, story_approval,
     story_kept, story_mistake, story_bonus, story_payout, story_free_rounds, story_import,
-    story_person, story_desk, story_refused, story_voided, story_retake, story_paired;
+    story_person, story_desk, story_refused, story_voided, story_retake, story_paired,
+    story_version;
 
 /* Fits the random amounts of a new story to that kind. */
 void story_rebook_prepare(struct story *s);
