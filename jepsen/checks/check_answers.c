@@ -35,6 +35,7 @@ static bool same_amount(const struct judged *j, const struct record *r)
 
     if (p->type == COMMAND_ROLLBACK || p->type == COMMAND_ROUND_CLOSE ||
         p->type == COMMAND_BONUS_END || p->type == COMMAND_WIN_RELEASE ||
+        p->type == COMMAND_RESOLVE ||
         ((j->end || fn_takes_back_deposit(j->call->f)) && p->amount.len == 0)) {
         return true;
     }
@@ -48,7 +49,7 @@ static bool same_amount(const struct judged *j, const struct record *r)
 /* A rollback inherits its original's round and game; check_rules.c compares those. */
 static bool same_or_inherited(const struct judged *j, struct ref asked, struct slice has)
 {
-    return ((j->part->type == COMMAND_ROLLBACK || j->call->f == FN_RELEASE) && asked.len == 0) ||
+    return ((j->part->type == COMMAND_ROLLBACK || fn_reviews(j->call->f)) && asked.len == 0) ||
            same(j, asked, has);
 }
 
@@ -69,7 +70,8 @@ static bool same_content(const struct judged *j, const struct record *r)
     const struct part *p = j->part;
 
     if (p->type != r->type || !same_amount(j, r) || check_is_expiry(r) ||
-        (r->type == COMMAND_BONUS_GRANT && !same_terms(j, r))) {
+        (r->type == COMMAND_BONUS_GRANT && !same_terms(j, r)) ||
+        (r->type == COMMAND_RESOLVE && !same(j, c->version, r->category))) {
         return false;
     }
     if (j->end) {

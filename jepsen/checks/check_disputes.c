@@ -67,8 +67,8 @@ static void check_settles(const struct disputes *d, uint64_t bet_seq)
     const struct fate *bet = &d->fates[bet_seq];
     uint64_t settled_by = bet->won_by != 0 ? bet->won_by : bet->reversed_by;
 
-    if (bet->won_by == 0 && bet->is_voided && d->now.type == COMMAND_WIN) {
-        settled_by = 0; /* the win is held */
+    if (bet->won_by == 0 && bet->is_voided) {
+        settled_by = 0; /* a win is held, and the provider's rollback follows the void */
     }
     if (settled_by != 0) {
         expect(d, VERDICT_ALREADY_SETTLED, settled_by, "its bet was already settled");
@@ -130,6 +130,7 @@ static int64_t check_rollback(const struct disputes *d)
     } else if (original.type == COMMAND_WIN || original.type == COMMAND_BET) {
         expect(d, VERDICT_APPLIED, original.seq, "it can always be rolled back");
     }
+    fate->is_voided &= d->now.verdict != VERDICT_APPLIED;
     if (d->now.verdict != VERDICT_APPLIED || fate->reversed_by != 0) {
         return 0;
     }
@@ -147,9 +148,10 @@ static int64_t check_chargeback(const struct disputes *d)
     const struct record *r = &d->now;
     struct record deposit = find_applied(d, r->original);
     wide_sum left_minor = deposit.amount_minor - d->fates[deposit.seq].taken_minor;
-    /* A bank can dispute what was refunded. */
-    wide_sum most_minor =
-        left_minor + (r->type == COMMAND_CHARGEBACK ? d->fates[deposit.seq].refunded_minor : 0);
+    /* A bank can dispute what was refunded, and the two reports come in any order. */
+    wide_sum refunded_minor = d->fates[deposit.seq].refunded_minor;
+    wide_sum most_minor = r->type == COMMAND_CHARGEBACK ? left_minor + refunded_minor
+                                                        : deposit.amount_minor - refunded_minor;
     size_t slot = 0;
     uint64_t reversal = ledger_find(d->k->l, ledger_owner(r), r->id, true, &slot);
 

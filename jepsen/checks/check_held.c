@@ -1,7 +1,8 @@
 /* Decides a second time which wins are held, and what their release must take.
  *
  * A win is held exactly if its stake does not stand. Its release takes a voided stake again in the
- * entry before it, and nothing else takes a stake again.
+ * entry before it, unless staff take the version `both`, and nothing else takes a stake again. The
+ * entry of a version follows its steps, and must find the bet and the win as that version has them.
  *
  * As in the workloads, no provider has a max_win, only STRICT_PROVIDER's wins name their bet, and a
  * win that names only its round finds at most one bet there. */
@@ -74,6 +75,8 @@ static int64_t judge_win(struct reviews *all)
 
     require(all, r->held == lacks_stake, bet.seq,
             r->held ? "it is held for no reason" : "it is paid without its stake");
+    require(all, record_is(r, CATEGORY_AFTER_VOID) == (all->standings[bet.seq] == VOIDED), bet.seq,
+            "the category after_void belongs to the win of a voided bet");
     all->standings[r->seq] = r->held ? HELD : STANDS;
     return r->held ? r->amount_minor : 0;
 }
@@ -105,10 +108,61 @@ static int64_t judge_release(struct reviews *all)
     const bool was_held = all->standings[win.seq] == HELD;
 
     require(all, was_held, win.seq, "its win was not held");
-    require(all, all->standings[bet.seq] != VOIDED, bet.seq,
-            "the voided stake was not taken again");
+    require(all,
+            all->standings[bet.seq] != VOIDED || check_is_step_of_version(all->k, all->now.seq),
+            bet.seq, "the voided stake was not taken again");
     all->standings[win.seq] = STANDS;
     return was_held ? -win.amount_minor : 0;
+}
+
+static void judge_version(const struct reviews *all)
+{
+    const struct record *r = &all->now;
+    uint64_t seq = 0;
+
+    slice_number(r->original, &seq);
+    const struct record win = record_at(all, seq < r->seq ? seq : 0), bet = bet_of(all, &win);
+
+    require(all, record_is(&win, CATEGORY_AFTER_VOID), win.seq, "it names no win after a void");
+    require(all, all->standings[bet.seq] == (record_is(r, "provider") ? STANDS : VOIDED), bet.seq,
+            "the stake is not as in that version");
+    require(all, all->standings[win.seq] == (record_is(r, "casino") ? VOIDED : STANDS), win.seq,
+            "the win is not as in that version");
+}
+
+bool check_is_step_of_version(const struct checking *k, uint64_t seq)
+{
+    struct record step, next;
+    uint64_t row_seq;
+
+    if (seq >= k->l->n) {
+        return false;
+    }
+    ledger_record(k->l, seq, &step);
+    ledger_record(k->l, seq + 1, &next);
+    return next.type == COMMAND_RESOLVE && slice_number(next.original, &row_seq) == 0 &&
+           (step.type == COMMAND_WIN_RELEASE || step.type == COMMAND_ROLLBACK) &&
+           step.actor.len > 0 &&
+           ledger_find(k->l, step.principal, step.original, false, &(size_t){0}) == row_seq;
+}
+
+/* Once a version is taken, the others get a conflict. No workload releases such a win. */
+static void judge_rejected_version(const struct reviews *all, uint32_t call)
+{
+    const struct history *h = all->k->h;
+    const struct call *c = &h->calls[call];
+    const struct slice error = history_text(h, c->error);
+    uint64_t seq = 0;
+
+    slice_number(history_text(h, h->parts[c->first_part].original), &seq);
+    const struct record win = record_at(all, seq);
+
+    if ((slice_is(error, "stale") || slice_is(error, "already_resolved")) &&
+        record_is(&win, CATEGORY_AFTER_VOID)) {
+        anomaly_tell(all->k, ANOMALY_WRONG_REFUSAL, call, NOBODY, seq, 0,
+                     "a version for %.*s was rejected although the win came after a void",
+                     (int)win.id.len, win.id.base);
+    }
 }
 
 /* No workload rolls back a win that it releases. */
@@ -146,11 +200,15 @@ void check_held(struct checking *k)
             *minor += judge_rollback(&all);
         } else if (r->type == COMMAND_WIN_RELEASE) {
             *minor += judge_release(&all);
+        } else if (r->type == COMMAND_RESOLVE) {
+            judge_version(&all);
         }
     }
     for (uint32_t i = 0; i < k->h->n_calls; i++) {
         if (k->h->calls[i].f == FN_RELEASE && k->h->calls[i].end == END_FAIL) {
             judge_rejected_release(&all, i);
+        } else if (k->h->calls[i].f == FN_RESOLVE && k->h->calls[i].end == END_FAIL) {
+            judge_rejected_version(&all, i);
         }
     }
     free(all.standings);

@@ -15,7 +15,7 @@ static void judge_origin(struct checking *k, uint64_t seq)
                      "%s %.*s of %.*s was answered as certainly not applied, and is in the ledger",
                      command_type_name(r.type), (int)r.id.len, r.id.base, (int)r.principal.len,
                      r.principal.base);
-    } else if (!check_needs_no_call(&r)) {
+    } else if (!check_needs_no_call(&r) && !check_is_step_of_version(k, seq)) {
         anomaly_tell(k, ANOMALY_PHANTOM, NOBODY, NOBODY, seq, 0,
                      "%s %.*s of %.*s is in the ledger, and nobody asked for it",
                      command_type_name(r.type), (int)r.id.len, r.id.base, (int)r.principal.len,

@@ -51,6 +51,9 @@ static inline bool check_is_expiry(const struct record *r)
  * end of a dialect's round, or a payment that its workload judges. */
 bool check_needs_no_call(const struct record *r);
 
+/* Whether the entry is the release or void of a win, by the decision that follows it. */
+bool check_is_step_of_version(const struct checking *k, uint64_t seq);
+
 /* First: completes the history, where a dialect's acknowledgement has no seq, from the ledger. */
 void check_dialects_resolve(struct checking *k);
 void check_answers(struct checking *k);

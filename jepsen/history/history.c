@@ -6,9 +6,9 @@
 #include "jepsen/history/edn.h"
 
 static const char *const fn_names[FN_COUNT] = {
-    "bet",     "win",    "rollback",   "deposit", "withdraw",    "confirm", "cancel",
-    "close",   "atomic", "chargeback", "refund",  "reverse",     "settle",  "bonus",
-    "forfeit", "void",   "release",    "balance", "transaction", "ledger",
+    "bet",     "win",    "rollback",   "deposit", "withdraw", "confirm",     "cancel",
+    "close",   "atomic", "chargeback", "refund",  "reverse",  "settle",      "bonus",
+    "forfeit", "void",   "release",    "resolve", "balance",  "transaction", "ledger",
 };
 
 const char *fn_name(enum fn f)
@@ -111,6 +111,7 @@ static const enum command_type types[FN_COUNT] = {
     [FN_FORFEIT] = COMMAND_BONUS_END,
     [FN_VOID] = COMMAND_ROLLBACK,
     [FN_RELEASE] = COMMAND_WIN_RELEASE,
+    [FN_RESOLVE] = COMMAND_RESOLVE,
 };
 
 static int read_part(const struct line *in, const struct edn_node *map, struct part *p)
@@ -172,6 +173,7 @@ static int read_names(const struct line *in, struct call *c)
                    take_text(in, v, "session", &c->session) != 0 ||
                    take_text(in, v, "gateway", &c->gateway) != 0 ||
                    take_text(in, v, "payment", &c->payment) != 0 ||
+                   take_text(in, v, "version", &c->version) != 0 ||
                    take_text(in, v, "spend", &c->spend) != 0 ||
                    take_text(in, v, "max-conversion", &c->max_conversion) != 0 ||
                    take_number(in, v, "wagering", INT64_MAX, &c->wagering) != 0 ||

@@ -41,6 +41,7 @@ enum fn {
     FN_FORFEIT,
     FN_VOID,    /* of a bet of STRICT_PROVIDER, by the platform */
     FN_RELEASE, /* of such a bet's held win */
+    FN_RESOLVE, /* takes a version of their play; its `original` is the seq of the win */
     FN_BALANCE, /* reads from here on */
     FN_TRANSACTION,
     FN_LEDGER,
@@ -61,7 +62,7 @@ static inline bool fn_ends_original(enum fn f)
 /* Whether staff act on a provider's transaction. The entry's id is ORIGINAL:FN. */
 static inline bool fn_reviews(enum fn f)
 {
-    return f == FN_VOID || f == FN_RELEASE;
+    return f == FN_VOID || f == FN_RELEASE || f == FN_RESOLVE;
 }
 
 static inline bool fn_takes_back_deposit(enum fn f)
@@ -111,6 +112,7 @@ struct call {
     uint64_t from, limit, count;  /* FN_LEDGER */
     uint64_t wagering, expires_s; /* FN_BONUS, these four */
     struct ref spend, max_conversion;
+    struct ref version; /* FN_RESOLVE */
     uint32_t first_part, n_parts;
 };
 

@@ -17,6 +17,7 @@ enum op_key op_key(const struct op *op)
         return op->by_gateway ? KEY_GATEWAY : KEY_PLATFORM;
     case FN_VOID:
     case FN_RELEASE:
+    case FN_RESOLVE:
     case FN_WITHDRAW:
     case FN_CONFIRM:
     case FN_CANCEL:
@@ -108,6 +109,9 @@ void op_path(const struct op *op, char path[static OP_PATH_MAX])
     case FN_RELEASE:
         snprintf(path, OP_PATH_MAX, "/v1/wins/%s/release", op->original);
         break;
+    case FN_RESOLVE:
+        snprintf(path, OP_PATH_MAX, "/v1/exceptions/%s/resolve", op->original);
+        break;
     case FN_ATOMIC:
         snprintf(path, OP_PATH_MAX, "/v1/transactions");
         break;
@@ -161,7 +165,12 @@ static json_t *content(const struct op *op)
         return map;
     }
     if (fn_reviews(op->f)) {
-        put(map, "provider", owner_of(op));
+        if (op->f == FN_RESOLVE) {
+            put(map, "id", op->id);
+            put(map, "version", op->version);
+        } else {
+            put(map, "provider", owner_of(op));
+        }
         put(map, "player", op->player);
         put(map, "reason", "review");
         return map;

@@ -30,6 +30,7 @@ struct op {
         unsigned wagering, expires_s;
         const char *spend, *max_conversion; /* static texts */
     } terms;                                /* FN_BONUS */
+    const char *version; /* FN_RESOLVE, whose `id` is that of the held win; a static text */
     bool close_round, stale;
     bool strict;          /* sent by STRICT_PROVIDER */
     bool by_gateway;      /* FN_DEPOSIT: sent by PLAIN_GATEWAY */

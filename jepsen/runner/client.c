@@ -29,8 +29,8 @@ static void record(struct client *c, const struct op *op, const char *type, json
 static struct answer_seen record_result(struct client *c, const struct op *op, unsigned node,
                                         enum ending end, json_t *ended)
 {
-    struct answer_seen seen = {end, end == END_OK && !fn_is_read(op->f), page_end(op, ended)};
     uint64_t seq = (uint64_t)json_integer_value(json_object_get(ended, "seq"));
+    struct answer_seen seen = {end, end == END_OK && !fn_is_read(op->f), page_end(op, ended), seq};
 
     record(c, op, endings[end], ended);
     if (seen.applied) {

@@ -16,6 +16,7 @@ struct answer_seen {
     enum ending end;
     bool applied;  /* money moved or was refused for ever: it has a place in the ledger */
     uint64_t last; /* FN_LEDGER: last seq of the page; 0: none */
+    uint64_t seq;  /* of the entry in the answer; 0: none */
 };
 
 struct client {

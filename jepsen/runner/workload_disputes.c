@@ -72,7 +72,20 @@ static void settlement_step(struct client *c)
 
 const struct workload workload_settlement = {"settlement", settlement_step};
 
-/* Both clients of a pair send the same bet and win, and each may void and release. */
+/* The partner may take another version at the same moment. */
+static void take_version(struct client *c, const struct op *win, uint64_t seq)
+{
+    static const char *const versions[] = {"provider", "casino", "both"};
+    struct op op = client_follow_up(c, win, FN_RESOLVE, 0);
+
+    memcpy(op.id, win->id, sizeof op.id);
+    snprintf(op.original, sizeof op.original, "%" PRIu64, seq);
+    op.version = versions[chance_below(&c->chance, 3)];
+    client_settle(c, &op);
+}
+
+/* Both clients of a pair send the same bet and win, and each may void the bet. Every second pair
+ * then releases the win, and the others take a version of the play. */
 static void review_step(struct client *c)
 {
     uint64_t pair = join_pair(&c->run->reviews);
@@ -92,9 +105,12 @@ static void review_step(struct client *c)
     if (chance_in(&c->chance, 3, 4)) {
         client_conclude(c, &bet, FN_VOID);
     }
-    client_settle(c, &win);
-    if (chance_in(&c->chance, 3, 4)) {
+    const uint64_t seq = client_settle(c, &win).seq;
+
+    if (pair % 2 == 0 && chance_in(&c->chance, 3, 4)) {
         client_conclude(c, &win, FN_RELEASE);
+    } else if (pair % 2 == 1 && seq != 0) {
+        take_version(c, &win, seq);
     }
 }
 

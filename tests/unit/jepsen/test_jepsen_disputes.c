@@ -29,6 +29,8 @@ struct step {
     bool by_platform;     /* recorded under the platform's name */
     bool unrecorded, fails;
     bool held, by_staff, retakes;
+    bool uncalled;        /* a step of a version */
+    const char *category; /* a version, or after_void */
 };
 
 struct script {
@@ -89,7 +91,8 @@ static void append_entry(struct rig *g, struct record *r)
 
 static void append_call(struct rig *g, const struct step *step, const struct record *r)
 {
-    const char *f = step->type == COMMAND_WIN_RELEASE   ? "release"
+    const char *f = step->type == COMMAND_RESOLVE       ? "resolve"
+                    : step->type == COMMAND_WIN_RELEASE ? "release"
                     : step->by_staff                    ? "void"
                     : step->type == COMMAND_REVERSAL    ? "reverse"
                     : step->type == COMMAND_WITHDRAW    ? "withdraw"
@@ -103,13 +106,14 @@ static void append_call(struct rig *g, const struct step *step, const struct rec
     rig_line(
         g, 1, "invoke", f,
         ":node 1 :provider \"%s\" :id \"%s\" :player \"p0\" :currency \"EUR\" :amount \"%s\" "
-        ":%s \"%s\" :gateway \"%s\" :dialect %s :wagering 1 :expires-s 30 :spend \"bonus_first\"",
+        ":%s \"%s\" :gateway \"%s\" :dialect %s :wagering 1 :expires-s 30 :spend \"bonus_first\""
+        " :version \"%s\"",
         ledger_owner(r).base, step->id, step->no_amount ? "" : amount,
         step->type == COMMAND_WIN      ? "bet"
         : step->type == COMMAND_SETTLE ? "round"
                                        : "original",
         step->refers_to, r->gateway.len > 0 ? r->gateway.base : "",
-        step->dialect ? "true" : "false");
+        step->dialect ? "true" : "false", step->type == COMMAND_RESOLVE ? step->category : "");
     if (step->dialect || step->fails) {
         rig_line(g, 1, step->fails ? "fail" : "ok", f, ":node 1 %s", response);
     } else {
@@ -155,7 +159,7 @@ static int64_t post_bonus(struct script *s, const struct step *step, struct reco
 static void run_step(struct script *s, const struct step *step)
 {
     bool play = step->type <= COMMAND_ROLLBACK || step->type == COMMAND_SETTLE ||
-                step->type == COMMAND_WIN_RELEASE;
+                step->type == COMMAND_WIN_RELEASE || step->type == COMMAND_RESOLVE;
     struct account player = {ACCOUNT_PLAYER, slice_of("p0")}, debt = {ACCOUNT_DEBT, player.name};
     const char *provider = step->dialect ? DIALECT_PROVIDER : STRICT_PROVIDER;
     const char *gateway = step->dialect ? DIALECT_GATEWAY : "bank";
@@ -179,7 +183,7 @@ static void run_step(struct script *s, const struct step *step)
                                      : &r.original) = slice_of(step->refers_to);
     r.held = step->held;
     r.reinstates = step->retakes;
-    r.category = slice_of(step->retakes ? CATEGORY_RETAKE : NULL);
+    r.category = slice_of(step->retakes ? CATEGORY_RETAKE : step->category);
     if (step->type == COMMAND_SETTLE || step->by_staff) {
         r.actor = slice_of("casino");
         r.reason = slice_of("missing win");
@@ -203,7 +207,7 @@ static void run_step(struct script *s, const struct step *step)
     r.balance_minor = s->g->players[0];
     r.debt_minor = -s->debt_account_minor;
     append_entry(s->g, &r);
-    if (step->bonus != BONUS_EXPIRED && !step->retakes) {
+    if (step->bonus != BONUS_EXPIRED && !step->retakes && !step->uncalled) {
         append_call(s->g, step, &r);
     }
 }
@@ -230,14 +234,50 @@ static struct rig *run_steps(struct rig *g, const struct step *steps)
 #define CHARGEBACK STEP(CHARGEBACK, "c", "d0", -10000, .owed = 7000)
 #define VOID       STEP(ROLLBACK, "b:void", "b", 7000, .by_staff = true)
 #define HELD_WIN   STEP(WIN, "w", "b", 500, .held = true)
+#define LATER_WIN  STEP(WIN, "w", "b", 500, .held = true, .category = CATEGORY_AFTER_VOID)
 #define RETAKE     STEP(ROLLBACK, "b:retake:4", "b", -7000, .retakes = true)
 #define RELEASE    STEP(WIN_RELEASE, "w:release", "w", 500, .by_staff = true)
+#define PAID       STEP(WIN_RELEASE, "w:release", "w", 500, .by_staff = true, .uncalled = true)
+#define UNPAID     STEP(ROLLBACK, "w:void", "w", -500, .by_staff = true, .uncalled = true)
+#define TAKE(name, ...)                                                                            \
+    STEP(RESOLVE, LATER_SEQ ":resolve", LATER_SEQ, 0, .by_staff = true, .category = name,          \
+         __VA_ARGS__)
+#define LATER_SEQ "5" /* after two deposits, BET and VOID */
 
 static void accepts_a_release_with_its_retake(void **state)
 {
     clean(RUN(BET, VOID,
-              STEP(WIN, "w", "b", 500, .held = true, .response = ":available \"100.00\""), RETAKE,
-              RELEASE));
+              STEP(WIN, "w", "b", 500, .held = true, .category = CATEGORY_AFTER_VOID,
+                   .response = ":available \"100.00\""),
+              RETAKE, RELEASE));
+}
+
+static void accepts_the_providers_version(void **state)
+{
+    clean(RUN(BET, VOID, LATER_WIN, RETAKE, PAID, TAKE("provider")));
+}
+
+static void accepts_the_casinos_version(void **state)
+{
+    clean(RUN(BET, VOID, LATER_WIN, UNPAID, TAKE("casino")));
+}
+
+static void accepts_both_versions_and_a_conflict_with_them(void **state)
+{
+    clean(RUN(BET, VOID, LATER_WIN, PAID, TAKE("both"),
+              TAKE("casino", .unrecorded = true, .fails = true,
+                   .response = ":error \"idempotency_conflict\"")));
+}
+
+static void accepts_the_providers_rollback_of_a_voided_bet(void **state)
+{
+    clean(RUN(BET, VOID, STEP(ROLLBACK, "r", "b", 0),
+              STEP(WIN, "w", "b", 500, .verdict = VERDICT_ALREADY_SETTLED)));
+}
+
+static void accepts_the_refund_of_a_charged_back_deposit(void **state)
+{
+    clean(RUN(STEP(CHARGEBACK, "c", "d0", -10000), STEP(REFUND, "f", "d0", -10000, .owed = 10000)));
 }
 
 static void accepts_the_chargeback_of_a_refunded_deposit(void **state)
@@ -249,7 +289,7 @@ static void accepts_debt_and_its_repayment(void **state)
 {
     clean(RUN(BET, WIN, STEP(CHARGEBACK, "c", "d0", -10000, .owed = 6500, .no_amount = true),
               STEP(ROLLBACK, "r", "w", -500, .owed = 500, .response = ":debt \"70.00\""),
-              STEP(REFUND, "f1", "d0", -1, .verdict = VERDICT_EXCEEDS_DEPOSIT),
+              STEP(CHARGEBACK, "c1", "d0", -1, .verdict = VERDICT_EXCEEDS_DEPOSIT),
               STEP(REVERSAL, "c:reverse", "c", 10000, .repaid = 7000),
               STEP(REFUND, "f2", "d0", -1000, .response = ":available \"20.00\"")));
 }
@@ -270,7 +310,7 @@ static void catches_broken_rules(void **state)
 {
     static const struct {
         const char *message;
-        struct step steps[6];
+        struct step steps[7];
     } cases[] = {
         {"already settled", {BET, WIN, ROLLBACK}},
         {"already settled", {BET, ROLLBACK, HELD_WIN}},
@@ -281,12 +321,19 @@ static void catches_broken_rules(void **state)
         {"bet was open", {BET, STEP(WIN, "w", "b", 500, .verdict = VERDICT_ALREADY_SETTLED)}},
         {"paid without its stake", {BET, VOID, WIN}},
         {"held for no reason", {BET, HELD_WIN}},
-        {"not taken again", {BET, VOID, HELD_WIN, RELEASE}},
-        {"no release of that bet", {BET, VOID, HELD_WIN, RETAKE}},
+        {"not taken again", {BET, VOID, LATER_WIN, RELEASE}},
+        {"category after_void", {BET, VOID, HELD_WIN}},
+        {"stake is not as in that version", {BET, VOID, LATER_WIN, PAID, TAKE("provider")}},
+        {"stake is not as in that version", {BET, VOID, LATER_WIN, RETAKE, PAID, TAKE("both")}},
+        {"win is not as in that version", {BET, VOID, LATER_WIN, PAID, TAKE("casino")}},
+        {"win is not as in that version", {BET, VOID, LATER_WIN, TAKE("both")}},
+        {"no release of that bet", {BET, VOID, LATER_WIN, RETAKE}},
         {"no applied bet", {WIN}},
         {"can always",
          {BET, WIN, STEP(ROLLBACK, "r", "w", -500, .verdict = VERDICT_INSUFFICIENT_FUNDS)}},
-        {"exceeds the deposit", {BET, CHARGEBACK, STEP(REFUND, "f", "d0", -1, .owed = 1)}},
+        {"exceeds the deposit", {BET, CHARGEBACK, STEP(CHARGEBACK, "c2", "d0", -1, .owed = 1)}},
+        {"exceeds the deposit",
+         {STEP(REFUND, "f", "d0", -10000), STEP(REFUND, "f2", "d0", -1, .owed = 1)}},
         {"covers it", {STEP(REFUND, "f", "d0", -10000, .verdict = VERDICT_EXCEEDS_DEPOSIT)}},
         {"take the rest", {BET, STEP(CHARGEBACK, "c", "d0", -3000, .no_amount = true)}},
         {"no applied deposit", {STEP(CHARGEBACK, "c", "d1", -100)}},
@@ -431,6 +478,14 @@ int main(void)
         cmocka_unit_test_setup_teardown(accepts_a_late_win_that_replaces_a_settle, set_up,
                                         tear_down),
         cmocka_unit_test_setup_teardown(accepts_a_release_with_its_retake, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(accepts_the_providers_version, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(accepts_the_casinos_version, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(accepts_both_versions_and_a_conflict_with_them, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(accepts_the_providers_rollback_of_a_voided_bet, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(accepts_the_refund_of_a_charged_back_deposit, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(accepts_the_chargeback_of_a_refunded_deposit, set_up,
                                         tear_down),
         cmocka_unit_test(catches_broken_rules),
