@@ -38,8 +38,11 @@ enum verdict model_move_again(struct model *m, const struct command *c, uint64_t
                  : entry.type == COMMAND_BET ? model_take_stake(m, &d, &m->records[seq - 1])
                                              : model_book_again(m, &d, &m->records[seq - 1]);
     policy->shortfall = shortfall;
-    if (o->verdict != VERDICT_APPLIED) {
-        model_decline(m, &d, o->verdict, o);
+    if (o->verdict != VERDICT_APPLIED) { /* only level 10 records the rejection */
+        d.marks = NULL;
+        d.round = d.game = slice_of("");
+        (m->phase == CLUSTER_OPEN && !m->level_11 ? model_write_down
+                                                  : model_decline)(m, &d, o->verdict, o);
         return o->verdict;
     }
     if (retakes) {

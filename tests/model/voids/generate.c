@@ -2,8 +2,10 @@
  * entries would meet a voided play, and no decision would name an open row. */
 #include <inttypes.h>
 
+#include "tests/model/bonus/rules.h"
 #include "tests/model/generate.h"
 #include "tests/model/money/rules.h"
+#include "tests/model/staff/rules.h"
 #include "tests/model/voids/rules.h"
 
 static struct slice copy(struct generator *g, struct slice text)
@@ -107,15 +109,70 @@ static void report_again(struct generator *g, const struct record *r, struct com
     c->amount = (struct decimal){r->requested_minor, r->scale};
 }
 
+static void refund_too(struct generator *g, const struct record *chargeback, struct command *c)
+{
+    report_again(g, chargeback, c);
+    c->type = COMMAND_REFUND;
+    c->id = generator_id(g);
+    c->original = copy(g, chargeback->original);
+}
+
+/* A bonus with free spins, which one bet converts at its max_conversion. */
+static void grant_spins(struct generator *g, const struct record *r, struct command *c)
+{
+    const struct bonus_terms terms = {.expires_s = 86400,
+                                      .wagering = 1,
+                                      .counts_all = true,
+                                      .max_conversion = {1, 0},
+                                      .spins_provider = copy(g, r->principal),
+                                      .spins_reference = generator_text(g, "late%zu", g->n_made),
+                                      .reviews_late_spins = true};
+    struct bytes payload = {0};
+
+    generator_by_staff(g, c);
+    bonus_terms_append(&payload, &terms);
+    c->type = COMMAND_BONUS_GRANT;
+    c->id = generator_id(g);
+    c->player = copy(g, r->player);
+    c->currency = copy(g, r->currency);
+    c->amount = (struct decimal){2, 0};
+    c->payload = generator_bytes(g, payload.base, payload.len);
+    bytes_release(&payload);
+}
+
+/* In a new round: a bet or an early win during the bonus, or a late spin after it. */
+static void play_with(struct generator *g, const struct m_bonus *b, struct command *c)
+{
+    const bool is_active = b->state == BONUS_ACTIVE;
+
+    c->type = is_active && generator_percent(g, 50) ? COMMAND_BET : COMMAND_WIN;
+    c->principal =
+        b->terms.spins_provider.len > 0 ? copy(g, b->terms.spins_provider) : generator_provider(g);
+    c->id = generator_id(g);
+    c->player = copy(g, b->player);
+    c->currency = copy(g, b->currency);
+    c->round = generator_text(g, "fresh%zu", g->n_made);
+    c->amount = (struct decimal){2, 0};
+    c->spins = is_active ? c->spins : copy(g, b->terms.spins_reference);
+}
+
 /* Mostly a recent record. Some are from just before the raise. */
 static const struct record *pick(struct generator *g)
 {
     enum { RECENT = 6, BEFORE_RAISE = 60 };
-    const struct model *m = &g->model;
+    struct model *m = &g->model;
 
     if (m->level_11 && m->level_10_seq > BEFORE_RAISE && m->seq < m->level_10_seq + 400 &&
         generator_percent(g, 40)) {
-        return &m->records[m->level_10_seq - 1 - chance_below(&g->chance, BEFORE_RAISE)];
+        const struct record *r =
+            &m->records[m->level_10_seq - 1 - chance_below(&g->chance, BEFORE_RAISE)];
+
+        for (const struct record *old = r; old > m->records && generator_percent(g, 95); old--) {
+            if (model_awaits_version(m, old)) {
+                return old;
+            }
+        }
+        return r;
     }
     return m->seq > RECENT ? &m->records[m->seq - 1 - chance_below(&g->chance, RECENT)] : NULL;
 }
@@ -137,20 +194,28 @@ bool generator_void_sequel(struct generator *g, struct command *c)
     command_init(c);
     if (open_seq != 0 && generator_percent(g, 60)) {
         close_row(g, generator_percent(g, 90) ? &m->records[open_seq - 1] : subject, 90, c);
-    } else if (note->cause == HOLD_CAUSE_STAKE_VOIDED || note->cause == HOLD_CAUSE_ROUND_VOIDED) {
+    } else if (r->seq <= m->level_10_seq && model_awaits_version(m, r)) {
         close_row(g, r, 90, c);
     } else if (subject->type != COMMAND_SETTLE && model_is_voided(m, subject)) {
         go_on(g, subject, c);
-    } else if (note->cause == HOLD_CAUSE_BET_UNKNOWN) {
+    } else if (note->cause == HOLD_CAUSE_BET_UNKNOWN && model_win_is_held(m, r)) {
         send_late_bet(g, r, c);
     } else if (r->type == COMMAND_DEPOSIT && r->verdict != VERDICT_APPLIED &&
                long_id_valid(r->id) && generator_percent(g, 50)) {
         report_again(g, r, c);
+    } else if (r->type == COMMAND_CHARGEBACK && r->verdict == VERDICT_APPLIED &&
+               long_id_valid(r->original)) {
+        refund_too(g, r, c);
+    } else if (note->bonus.seq != 0 &&
+               (r->type == COMMAND_BONUS_GRANT || note->bonus.ends == BONUS_CONVERTED)) {
+        play_with(g, model_bonus(m, note->bonus.seq), c);
+    } else if (r->type == COMMAND_BET && g->bonuses > 0 && generator_percent(g, 15)) {
+        grant_spins(g, r, c);
     } else if (model_has_exception(m, r) || generator_percent(g, 5)) {
         close_row(g, r, 10, c);
-    } else if (r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED &&
-               generator_percent(g, 40)) {
-        void_entry(g, r, c);
+    } else if (subject->type == COMMAND_WIN && model_stands(m, subject) &&
+               generator_percent(g, r->bonus.won_minor > 0 ? 90 : 35)) {
+        void_entry(g, subject, c);
     }
     return c->type != 0;
 }
