@@ -473,8 +473,10 @@ static void leave_tombstone(struct model *m, const struct command *c, struct out
 bool *model_has_outcome(struct model *m, struct slice gateway, struct slice id)
 {
     struct table_key key = table_key2(gateway, id);
+    bool *has_outcome = table_at(&m->outcomes, &key);
 
-    return table_at(&m->outcomes, &key);
+    model_touch(m, has_outcome, sizeof *has_outcome); /* the caller may set it in a preview */
+    return has_outcome;
 }
 
 void model_reversal(struct model *m, const struct command *c, bool of_dialect, struct outcome *o)

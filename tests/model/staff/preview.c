@@ -2,6 +2,7 @@
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/staff/effects.h"
 #include "tests/model/bonus/rules.h"
+#include "tests/model/dialect/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/settle/rules.h"
 #include "tests/model/staff/rules.h"
@@ -93,6 +94,13 @@ bool model_preview(m_rule *decide, m_rule *execute, struct model *m, const struc
 
     for (uint64_t number = 1; number <= m->approvals.n; number++) {
         model_touch(m, model_approval(m, number), sizeof(struct m_approval));
+    }
+    if (c->type == COMMAND_PAYMENT) { /* its rules do not prepare an undo of these */
+        const struct table_key key =
+            table_key2(c->principal, c->original.len > 0 ? c->original : c->id);
+
+        model_touch(m, table_at(&m->captures, &key), sizeof(struct capture));
+        model_touch(m, table_at(&m->unallocated, &key), sizeof(struct unallocated));
     }
     m->call.previews = true;
     decide(m, c, out);
