@@ -179,7 +179,8 @@ void model_note_usage(struct model *m)
         if (r->type == COMMAND_ROLLBACK && note->subject_seq != 0 &&
             shares_period(m, &m->records[note->subject_seq - 1], period)) {
             note->undoes_in |= 1U << period;
-        } else if (m->level_8 && r->reinstates && !shares_refunds_period(m, period)) {
+        } else if (m->level_8 && r->reinstates && !note->follows_retake &&
+                   !shares_refunds_period(m, period)) {
             note->lost_again_in |= 1U << period;
         } else if (m->level_10 && r->type == COMMAND_ROLLBACK && !r->reinstates &&
                    note->subject_seq != 0 && regains(m, period)) {
