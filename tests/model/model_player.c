@@ -234,7 +234,7 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
     bool is_stake = subject->debit.kind == ACCOUNT_PLAYER;
     bool is_play = subject->type == COMMAND_BET || subject->type == COMMAND_WIN ||
                    subject->type == COMMAND_SETTLE ||
-                   (subject->type == COMMAND_ADJUST && !is_old(m, subject->seq));
+                   (subject->type == COMMAND_ADJUST && !is_old(m, r->seq));
 
     if (r->imported) {
         return 0;
