@@ -1,20 +1,5 @@
 /* A round of two bets, with their wins, rollbacks and voids. */
-#include <assert.h>
-
-#include "tests/sim/stories/story.h"
-
-enum {
-    NONE,
-    BET,
-    WIN,
-    SIDE_BET,
-    SIDE_WIN,
-    UNDO_BET,
-    UNDO_WIN,
-    UNDO_SIDE_BET,
-    UNDO_SIDE_WIN,
-    REDO_BET,
-};
+#include "tests/sim/stories/round.h"
 
 static const struct {
     enum command_type type;
@@ -113,32 +98,10 @@ static void write_message(const struct story *s, unsigned number, struct command
 
 /* ---- Stakes ---- */
 
-static bool stands(const struct slot *s)
-{
-    return s->decided && s->verdict == VERDICT_APPLIED && !s->reversed;
-}
-
-static bool is_voided(const struct slot *bet)
-{
-    return bet->reversed && bet->by_staff && !bet->repeated;
-}
-
 /* Whether the bet or win is in the play that has this place. */
 static bool is_in_play(const struct story *s, const struct slot *member, unsigned place)
 {
     return member->place != 0 && (member->place >= s->second_play) == (place >= s->second_play);
-}
-
-/* Whether the slot is in the round's last leg. A round from below level 3 has only one. */
-static bool is_current(const struct story *s, unsigned slot)
-{
-    return s->slots[slot].place != 0 && (!s->has_legs || s->slots[slot].place >= s->second_play);
-}
-
-static bool leg_has_result(const struct story *s)
-{
-    return (stands(&s->slots[WIN]) && (is_current(s, WIN) || is_current(s, BET))) ||
-           (stands(&s->slots[SIDE_WIN]) && is_current(s, SIDE_WIN));
 }
 
 static unsigned standing_stakes(const struct story *s, unsigned place)
@@ -239,181 +202,11 @@ static void retake(struct turn *t, unsigned win)
     }
 }
 
-/* ---- Changed plays, from level 11 ---- */
-
-static bool leg_is_over(const struct story *s)
-{
-    return s->has_legs && (is_current(s, BET) || is_current(s, SIDE_BET)) &&
-           (leg_has_result(s) || s->closed);
-}
-
-/* The bet that the slot names, if that was applied; or else the slot. */
-static unsigned first_of(const struct story *s, unsigned slot)
-{
-    return slot == WIN && s->slots[BET].place != 0 ? BET : slot;
-}
-
-static void join(struct story *s, unsigned play, unsigned slot)
-{
-    s->plays[s->slots[slot].play].members &= ~(1U << slot);
-    s->plays[play].members |= 1U << slot;
-    s->slots[slot].play = play;
-}
-
-static unsigned new_play(struct story *s, bool has_result)
-{
-    assert(s->n_plays + 1 < STORY_PLAYS);
-    s->plays[++s->n_plays].has_result = has_result;
-    return s->n_plays;
-}
-
-static bool awaits_version(const struct slot *win)
-{
-    return win->held && win->held_for_void;
-}
-
-/* Adds what was voided or held below level 11 to `play`, or else to the round's play or a new one.
- * `named` is the slot that tells of it, or NONE. */
-static unsigned adopt(struct story *s, unsigned play, unsigned named)
-{
-    const unsigned first = first_of(s, named);
-    const bool takes_leg = named == NONE || s->ended || is_current(s, first);
-    unsigned found = named != NONE ? 1U << named | 1U << first : 0;
-    bool has_void = s->ended || s->slots[named].reversed ||
-                    s->slots[named].level >= FEATURE_LEVEL_10 || is_voided(&s->slots[first]);
-
-    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
-        const struct slot *e = &s->slots[slot];
-        const bool is_near =
-            (takes_leg && (s->ended || is_current(s, slot))) || (slot == WIN && first == BET);
-
-        if (is_near && e->play == 0 && e->level < FEATURE_LEVEL_11 &&
-            (e->reversed ? e->by_staff : awaits_version(e))) {
-            found |= 1U << slot;
-            has_void |= e->reversed;
-        }
-    }
-    play = play == 0 && takes_leg ? s->play : play;
-    if (play == 0 && !has_void) {
-        return 0;
-    }
-    play = play != 0 ? play : new_play(s, !takes_leg || (s->has_legs && leg_has_result(s)));
-    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
-        if (found & 1U << slot) {
-            join(s, play, slot);
-        }
-    }
-    if (takes_leg && s->play == 0) {
-        s->play = play;
-        s->has_void = false;
-    }
-    return play;
-}
-
-static unsigned play_of(struct story *s, unsigned slot)
-{
-    const struct slot *e = &s->slots[slot];
-
-    return e->play == 0 && e->level < FEATURE_LEVEL_11 &&
-                   (e->reversed ? e->by_staff : awaits_version(e))
-               ? adopt(s, 0, slot)
-               : e->play;
-}
-
-static unsigned play_of_round(struct story *s)
-{
-    bool may_have_void = s->has_void && is_current(s, BET);
-
-    for (unsigned slot = BET; slot <= SIDE_BET; slot += SIDE_BET - BET) {
-        may_have_void |= is_current(s, slot) && s->slots[slot].level < FEATURE_LEVEL_10;
-    }
-    return s->play == 0 && (s->ended || (s->has_legs && may_have_void)) ? adopt(s, 0, NONE)
-                                                                        : s->play;
-}
-
-/* Whether the provider's next entry continues the play. */
-static bool is_disputed(const struct story *s, unsigned play)
-{
-    bool found = false;
-
-    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
-        const struct slot *e = &s->slots[slot];
-        const bool may_be_rebooked = steps[slot].type == COMMAND_WIN && e->reversed &&
-                                     e->by_staff && e->voided_at > s->plays[play].decided_at;
-
-        found |= (s->plays[play].members & 1U << slot) &&
-                 (is_voided(e) || awaits_version(e) || may_be_rebooked);
-    }
-    return found;
-}
-
-/* For a new bet or win: the play that it continues, or 0. */
-static unsigned find_play(struct story *s, unsigned slot)
-{
-    const unsigned of_bet = first_of(s, slot) != slot ? play_of(s, BET) : 0;
-
-    if (is_disputed(s, of_bet)) {
-        return of_bet;
-    }
-    /* A bet, and a win of a standing bet, do not look for voids from below level 10. */
-    const bool looks =
-        s->has_void || s->ended ||
-        (first_of(s, slot) != slot ? s->slots[BET].play != 0 || s->slots[BET].reversed
-                                   : steps[slot].type == COMMAND_WIN);
-    const unsigned play = looks ? play_of_round(s) : s->play;
-
-    return s->ended || is_disputed(s, play) ? play : 0;
-}
-
-/* `whole_play` is that of the last void by the same round void, or 0. */
-static void join_void(struct story *s, unsigned slot, bool is_whole, unsigned whole_play,
-                      bool was_over)
-{
-    const unsigned first = first_of(s, slot);
-    const bool is_finished = !is_whole && !s->ended && !is_current(s, first);
-    unsigned play = s->slots[slot].play != 0 ? s->slots[slot].play : s->slots[first].play;
-
-    play = play != 0 ? play : whole_play;
-    play = play != 0 || is_finished ? play : play_of_round(s);
-    play = play != 0 ? play : new_play(s, false);
-    s->plays[play].has_result |= was_over || is_finished;
-    join(s, play, slot);
-    if (s->slots[first].play == 0) {
-        join(s, play, first);
-    }
-    if (whole_play == 0 &&
-        (s->slots[first].level < FEATURE_LEVEL_11 || s->leg_level < FEATURE_LEVEL_11)) {
-        adopt(s, play, slot);
-    }
-    s->play = s->play == 0 && !is_finished ? play : s->play;
-}
-
-/* A voided round is one play. */
-static void join_round_void(struct story *s)
-{
-    s->play = s->play != 0 ? s->play : new_play(s, false);
-    for (unsigned slot = BET; slot <= SIDE_WIN; slot++) {
-        if (s->slots[slot].reversed && s->slots[slot].by_staff) {
-            join(s, s->play, slot);
-        }
-    }
-}
-
-/* The win that replaces this one may name only the round. */
-static void expect_rebooking(struct story *s, unsigned win)
-{
-    const unsigned play = play_of(s, win);
-
-    if (play != 0 && (play_of_round(s) == 0 || (!s->ended && !is_disputed(s, s->play)))) {
-        s->play = play;
-    }
-}
-
-/* What the release of a win does first. */
+/* What the release of a win does first from level 11. */
 static enum verdict undo_voids(struct turn *t, unsigned win)
 {
     struct story *s = t->story;
-    const unsigned play = awaits_version(&s->slots[win]) ? play_of(s, win) : 0;
+    const unsigned play = round_awaits_version(&s->slots[win]) ? round_play_of(s, win) : 0;
     const unsigned members = s->plays[play].members, other = WIN + SIDE_WIN - win;
 
     if ((members & 1U << other) && is_voided(&s->slots[other])) {
@@ -483,7 +276,7 @@ static enum verdict roll_back(struct turn *t, unsigned slot)
     } else {
         original->repeated = true;
         if (t->level >= FEATURE_LEVEL_11) {
-            expect_rebooking(t->story, steps[slot].target);
+            round_expect_rebooking(t->story, steps[slot].target);
         }
     }
     return VERDICT_APPLIED;
@@ -506,7 +299,7 @@ static enum verdict decide_new_step(struct turn *t, unsigned slot, bool has_bet)
     if (t->story->closed && t->command->type == COMMAND_BET) { /* its void has been undone */
         return VERDICT_ROUND_CLOSED;
     }
-    const unsigned play = t->level >= FEATURE_LEVEL_11 ? find_play(t->story, slot) : 0;
+    const unsigned play = t->level >= FEATURE_LEVEL_11 ? round_find_play(t->story, slot) : 0;
 
     s->lacked_stake =
         wins && lacks_stake(t, slot, has_bet) && (!t->story->ended || t->story->lost_stake);
@@ -528,7 +321,7 @@ static enum verdict decide_new_step(struct turn *t, unsigned slot, bool has_bet)
     if (!wins && t->story->plays[t->story->play].has_result) { /* it begins another play */
         t->story->play = 0;
     } else if (play != 0) {
-        join(t->story, play, slot);
+        round_join(t->story, play, slot);
         t->story->plays[play].has_result |= wins;
     }
     s->place = ++t->story->n_placed;
@@ -590,12 +383,13 @@ static enum verdict void_one(struct turn *t, unsigned slot, unsigned whole_play)
     struct slot *s = &t->story->slots[slot];
 
     if (stands(s)) {
-        const bool was_over = leg_is_over(t->story);
+        const bool was_over = round_is_over(t->story);
 
         s->voided = true;
         reverse(t, slot, true);
         if (t->level >= FEATURE_LEVEL_11) {
-            join_void(t->story, slot, t->command->type == COMMAND_ROUND_VOID, whole_play, was_over);
+            round_join_void(t->story, slot, t->command->type == COMMAND_ROUND_VOID, whole_play,
+                            was_over);
         }
     }
     return s->voided ? VERDICT_APPLIED : VERDICT_INVALID_STATE;
@@ -620,7 +414,7 @@ static enum verdict void_round(struct turn *t)
     }
     t->story->ended = t->story->was_voided = t->story->closed = true;
     if (t->level >= FEATURE_LEVEL_11) {
-        join_round_void(t->story);
+        round_join_round_void(t->story);
     }
     return VERDICT_APPLIED;
 }
