@@ -195,6 +195,26 @@ static bool may_be_rebooked(const struct changed_play *play, const struct play_m
            e->record.requested_minor > 0 && e->transaction.rolled_by > play->decided_seq;
 }
 
+int changed_play_is_disputed(const struct state *s, const struct changed_play *play,
+                             struct fault *fault)
+{
+    uint64_t seq = play->last_member;
+    struct versions v = {0};
+    struct play_member m;
+    int rc;
+
+    if (play->n_members == CHANGED_PLAY_MAX) { /* it may have entries that it could not list */
+        return 1;
+    }
+    while ((rc = changed_play_next(s, play, &seq, &m, fault)) == 1) {
+        count_member(&m, &v);
+        if (v.n_voided + v.n_held > 0 || may_be_rebooked(play, &m)) {
+            break;
+        }
+    }
+    return rc;
+}
+
 static int sum_versions(const struct state *s, const struct changed_play *play,
                         struct slice currency, struct versions *v, struct fault *fault)
 {
@@ -207,10 +227,8 @@ static int sum_versions(const struct state *s, const struct changed_play *play,
         const int64_t added_minor = count_member(&m, v);
 
         v->difference_minor += slice_equal(m.entry.record.currency, currency) ? added_minor : 0;
-        v->is_disputed |= may_be_rebooked(play, &m);
         newest_seq = is_later(&m) ? MAX(newest_seq, m.entry.record.seq) : newest_seq;
     }
-    v->is_disputed |= v->n_voided + v->n_held > 0;
     if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
         v->open_seq = newest_seq;
     }

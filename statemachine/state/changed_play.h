@@ -29,7 +29,6 @@ struct versions {
     uint64_t open_seq;         /* the newest later entry, if staff have something to decide */
     unsigned n_voided, n_held; /* without the voids that the provider has followed */
     bool has_voided_credit, has_voided_stake;
-    bool is_disputed; /* a new entry of the provider continues the play */
 };
 
 static inline bool entry_credits(const struct entry_ref *e)
@@ -80,6 +79,10 @@ struct play_member {
  * end. */
 int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
                       struct play_member *member, struct fault *fault);
+
+/* Whether a new entry of the provider continues the play: 1, 0 or -1. */
+int changed_play_is_disputed(const struct state *s, const struct changed_play *play,
+                             struct fault *fault);
 
 int changed_play_versions(const struct state *s, const struct changed_play *play,
                           struct versions *v, struct fault *fault);
