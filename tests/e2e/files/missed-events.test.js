@@ -146,7 +146,7 @@ test("staff can book Adyen's second chargeback only under the id of Adyen's even
   for (const code of ['CHARGEBACK', 'CHARGEBACK_REVERSED']) await client.deliver(adyen.event(code, 'D', 'P', 30_00));
   const { stderr } = await home.ctl('chargeback', 'add', 'ticket-7', 'sid', 'EUR', 'second', 'P', 30);
   assert.match(stderr, /invalid_state.*DISPUTE:second for Adyen/);
-  assert.equal((await home.ctl('chargeback', 'add', 'D:2', 'sid', 'EUR', 'second', 'P', 30)).code, 1);
+  assert.match((await home.ctl('chargeback', 'add', 'D:2', 'sid', 'EUR', 'second', 'P', 30)).stderr, /bad_id.*under D:second/);
   await home.ctlOk('chargeback', 'add', 'D:second', 'sid', 'EUR', 'second', 'P', 30);
   await client.deliver(adyen.event('SECOND_CHARGEBACK', 'D', 'P', 30_00));
   assert.equal(await balanceOf('sid'), '70.00000');
