@@ -8,10 +8,12 @@ import { QUEUES, attentionPage } from './pages/attention.js';
 import { auditPage } from './pages/audit.js';
 import { clusterPage } from './pages/cluster.js';
 import { dueDiligencePage } from './pages/due-diligence.js';
+import { exceptionsPage } from './pages/exceptions.js';
 import { keysPage } from './pages/keys.js';
 import { monthEndPage } from './pages/month-end.js';
 import { overviewPage } from './pages/overview.js';
 import { paymentsPage } from './pages/payments.js';
+import { playPage } from './pages/play.js';
 import { playerPage } from './pages/player.js';
 import { playersPage } from './pages/players.js';
 import { gatewayPage, providerPage, providersPage } from './pages/providers.js';
@@ -59,6 +61,8 @@ export const ROUTES = [
   { name: 'round', render: roundPage, parent: 'players' },
   { name: 'transaction', render: transactionPage, parent: 'players' },
   { name: 'unallocated', render: unallocatedPage, parent: 'attention' },
+  { name: 'play', render: playPage, parent: 'attention' },
+  { name: 'exceptions', render: exceptionsPage, parent: 'attention' },
   { name: 'approval', render: approvalPage, parent: 'approvals' },
   { name: 'person', render: personPage, parent: 'staff', needs: 'audit' },
   { name: 'provider', render: providerPage, parent: 'providers' },

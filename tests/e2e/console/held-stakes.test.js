@@ -1,4 +1,4 @@
-// Wins whose stake does not stand: why they are held, their release, and the fee that a void leaves.
+// Wins whose stake does not stand: why they are held, their release, and the fee of a voided win.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
@@ -20,18 +20,19 @@ async function winAfterVoid(player, amount) {
 test('the queue says why a win is held, and its release takes the voided stake again', async () => {
   await winAfterVoid('ida', '80');
   await boss.open('attention', { queue: 'held-wins' });
-  await boss.see('Staff have voided its stake');
+  await boss.see('staff had voided a part of its play');
   await boss.button('Release').click();
-  await boss.see('takes that stake of 50.00 EUR again', boss.dialog);
+  await boss.see('takes 50.00 EUR of those again', boss.dialog);
   await boss.look('retake-form');
   await boss.fill({ Reason }, boss.dialog);
   await boss.button('Review').click();
   assert.deepEqual((await boss.funds()).slice(0, 2), ['Available 100.00 +30.00 130.00', 'Held 80.00 −80.00 0.00']);
+  assert.equal((await boss.verdict()).result, 'This gives the player 30.00 EUR: it releases 80.00 EUR, and takes 50.00 EUR back.');
   await boss.look('retake');
   await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
   assert.equal(await balance(cluster, 'ida'), 130);
   await boss.open('player', { id: 'ida' });
-  await boss.see('Stake taken again');
+  await boss.see('Stake or fee taken again');
 });
 
 test('a release without the stake is shown to its approver, and then listed', async () => {
@@ -60,21 +61,6 @@ test('a stake that the provider has returned is not offered', async () => {
   await boss.page.keyboard.press('Escape');
 });
 
-test('the dialog says when a release takes no voided stake again', async () => {
-  await cluster.addPlayer('kai', '100');
-  const { id: bet } = await play('bets', 'kai', '50');
-  await play('wins', 'kai', '80', { bet });
-  await send('platform', 'rounds/r/void', { id: unique('void'), provider: 'demo', player: 'kai', reason: 'Stuck' });
-  await boss.open('transaction', { id: (await play('wins', 'kai', '20', { bet })).id, provider: 'demo' });
-  await boss.button('Release win').click();
-  await boss.see('takes no voided stake again', boss.dialog);
-  assert.equal(await boss.dialog.getByRole('checkbox').count(), 0);
-  await boss.fill({ Reason }, boss.dialog);
-  await boss.button('Review').click();
-  assert.deepEqual((await boss.funds()).slice(0, 2), ['Available 100.00 +20.00 120.00', 'Held 20.00 −20.00 0.00']);
-  await boss.page.keyboard.press('Escape');
-});
-
 test('a win that was rejected for good is listed, and its page says so', async () => {
   await cluster.ctlOk('provider', 'add', 'strict', '--settlement', 'checked');
   await cluster.addPlayer('lea');
@@ -85,21 +71,17 @@ test('a win that was rejected for good is listed, and its page says so', async (
   await boss.see('the player has not got it');
 });
 
-test('the void of a win offers to void its fee too', async () => {
+test('the void of a win returns its fee', async () => {
   await cluster.addPlayer('max', '100');
   const items = [{ type: 'win', id: 'won', amount: '40' }, { type: 'adjust', id: unique('fee'), amount: '-5' }];
   await play('transactions', 'max', undefined, { items });
   await boss.open('transaction', { id: 'won', provider: 'demo' });
   await boss.button('Void win').click();
-  await boss.see('charged a fee of 5.00 EUR with this win', boss.dialog);
-  await boss.fill({ 'Then void the fee too': true, Reason }, boss.dialog);
-  await boss.look('void-with-fee');
-  await boss.button('Review').click();
-  await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
-  await boss.see('Void adjustment', boss.dialog);
-  assert.equal(await balance(cluster, 'max'), 95);
+  await boss.see('with any fee that was charged for it alone', boss.dialog);
+  assert.equal(await boss.dialog.getByRole('checkbox').count(), 0);
   await boss.fill({ Reason }, boss.dialog);
   await boss.button('Review').click();
+  assert.equal((await boss.verdict()).result, 'This takes 35.00 EUR from the player.');
   await boss.navigate(() => boss.dialog.locator('> footer .primary').click());
   assert.equal(await balance(cluster, 'max'), 100);
 });

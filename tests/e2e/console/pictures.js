@@ -66,7 +66,7 @@ try {
   const operator = await openTab(browser, cluster.nodes[0], 'operator');
   await operator.page.setViewportSize({ width: 1366, height: 768 });
   await operator.open('overview');
-  await operator.page.locator('.attention .badge').nth(8).waitFor();
+  await operator.page.locator('.attention .badge').nth(9).waitFor();
   await save(operator.page, 'console');
 
   const win = await addWinner('player-2001');
@@ -89,6 +89,14 @@ try {
   await playRound('player-2001', 5, 1250, 'harbour-nights');
   await support.open('player', { id: 'player-2001' });
   await save(support.page, 'player');
+
+  await cluster.addPlayer('player-2003', '100');
+  const stuck = await send('provider', 'bets', fields('bet', 'player-2003', 50, { round: 'round-51377', game: 'dice' }));
+  await send('support', `transactions/${stuck.id}/void`, { provider: 'demo', reason: 'Ticket 4720: the game froze' });
+  await send('provider', 'wins', fields('win', 'player-2003', 800, { round: 'round-51377', bet: stuck.id }));
+  await support.open('attention', { queue: 'voided-plays' });
+  await support.follow('Compare versions');
+  await save(support.page, 'versions');
 
   cluster.keys.cashier = await addStaff(cluster, 'cashier', { scopes: ['read', 'payments'] });
   const payout = await send('gateway', 'withdrawals', fields('payout', 'player-1000', 180, { gateway: 'bank' }));

@@ -19,6 +19,8 @@ const ERASED = 'the player’s name, email address and other details, and the te
 const KEEP_RECORDS = 'A casino must often keep the name and the notes for years, and they cannot be brought back. ' +
   'Before you erase them, have an operator save them with “florinctl player export”.';
 
+const NOT_EMPTY = 'This account still has a balance, a debt or held money. Settle that first.';
+
 const ERRORS = { compliance_lock: 'Compliance has locked this player’s withdrawals. Ask compliance to close the account.' };
 
 /** @param {Player} player */
@@ -86,14 +88,17 @@ const eraseAccount = (player) => perform({
   title: 'Erase account',
   effect: `Erases ${ERASED}`,
   success: 'The account’s details are erased.',
-  errors: { balance_not_zero: 'This account still has a balance, a debt or held money. Settle that first.' },
+  errors: { balance_not_zero: NOT_EMPTY },
   danger: true,
   player,
   fields: [warningNotice(KEEP_RECORDS), reasonField()],
-  prepare: async ({ reason }) => ({
-    ...update(player, { status: 'closed', erase: true, reason }, ['Erases', [...detailNames(player), 'notes'].join(', ')]),
-    warnings: await waitingWarnings(player),
-  }),
+  async prepare({ reason }) {
+    if ((await fundsWarnings(player)).some(Boolean)) throw new Error(NOT_EMPTY);
+    return {
+      ...update(player, { status: 'closed', erase: true, reason }, ['Erases', [...detailNames(player), 'notes'].join(', ')]),
+      warnings: await waitingWarnings(player),
+    };
+  },
 });
 
 /** @param {Player} player */
@@ -102,5 +107,6 @@ export function closingButton(player) {
     const scope = session()?.scopes?.includes('players') ? 'compliance' : 'players'; // it needs both
     return player.records_kept && staffButton(scope, 'Erase', () => eraseAccount(player), 'danger apart');
   }
-  return staffButton('players', 'Close account', () => closeAccount(player), 'danger apart');
+  const needsCompliance = player.locked_by_compliance && session()?.scopes?.includes('players'); // it needs both
+  return staffButton(needsCompliance ? 'compliance' : 'players', 'Close account', () => closeAccount(player), 'danger apart');
 }

@@ -7,6 +7,7 @@ import { currencyCodes, freeRoundProviders } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
 import { describe } from '../lib/operation.js';
 import { newId } from '../lib/outbox.js';
+import { label } from '../lib/text.js';
 import { inform, perform } from '../ui/dialog.js';
 import { checkbox, currencyField, field, input, reasonField } from '../ui/form.js';
 import { gamePicker } from '../ui/game-picker.js';
@@ -99,6 +100,9 @@ const grant = async (player, usedCurrencies, picker) => perform({
   ],
   async prepare(values) {
     const { provider, game, currency, reason } = values;
+    if (player.frozen || player.status !== 'active') {
+      throw new Error(`A player who is ${player.frozen ? 'frozen' : label(player.status).toLowerCase()} cannot get free rounds.`);
+    }
     const listed = await picker.chosen();
     const terms = {
       rounds: Number(values.rounds),

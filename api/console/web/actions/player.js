@@ -6,6 +6,7 @@ import { get, path } from '../lib/api.js';
 import { forfeitWarnings } from '../lib/bonus.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div } from '../lib/dom.js';
+import { readCluster } from '../lib/health.js';
 import { limitWarnings, ruleSetWarnings, statusWarnings } from '../lib/loosening.js';
 import { endText, findLimit, limitName, statusText, zoneOf } from '../lib/player.js';
 import { go, href } from '../lib/router.js';
@@ -57,6 +58,23 @@ export const exclusionWarnings = async ({ id, accounts = [id] }) =>
   (await Promise.all(accounts.map((each) => forfeitWarnings(each, () => true)))).flat();
 
 /**
+ * Throws if the change would end or shorten a break or a self-exclusion, which the ledger refuses. A change
+ * of a player has no preview.
+ * @param {Player} player
+ * @param {{status: string, until?: string}} wanted
+ */
+export async function checkExclusion(player, { status, until }) {
+  const present = player.restriction ?? player;
+  if (present.status !== 'self_excluded' || status === 'blocked') return;
+  const end = present.until ? Date.parse(present.until) : Infinity;
+  const needed = status === 'active' ? Math.max(Date.now(), Date.parse((await readCluster(player.shard)).clock ?? '') || 0)
+    : until ? Date.parse(until) : Infinity;
+  if (needed < end) {
+    throw new Error(`The player is away ${endText(present.until, player)}. Nobody can end or shorten a break or a self-exclusion.`);
+  }
+}
+
+/**
  * Rejects input that would be ignored. The last day ends at the player's midnight.
  * @param {Player} player
  * @param {Params} values
@@ -77,6 +95,7 @@ async function statusChange(player, { status, day, permanent, reason }) {
   if (!renews && states.some((state) => state?.status === status && state.until === until)) {
     throw new Error('The player already has this status.');
   }
+  await checkExclusion(player, { status, until });
   const waits = status === 'active' && states.some((state) => state?.return_wait_s !== undefined);
   const follows = status === 'blocked' && player.revision !== undefined && states.some((state) => state?.status === 'self_excluded');
   const outlasting = follows && states.find((state) => state?.status === 'self_excluded' &&

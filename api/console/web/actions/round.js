@@ -45,18 +45,23 @@ async function change(seen, verb, fields) {
   };
 }
 
-const AFTER_VOID = 'The fees of those wins are returned. A late win is held for review.';
+export const AFTER_VOID = 'If the provider goes on with this play, its credits are held until staff take one version.';
+
+/** @param {number} level */
+function voidEffect(level) {
+  if (level >= 11) return `Reverses every stake, win and adjustment of the round, and closes it. ${AFTER_VOID}`;
+  return 'Returns the stakes, takes back the wins and closes the round. This cannot be undone.' +
+    (level === 10 ? ' The fees of those wins are returned. A late win is held for review.' : '');
+}
 
 const ENDINGS = {
   void: {
     title: 'Void round',
-    effect: 'Returns the stakes, takes back the wins and closes the round. This cannot be undone.',
     success: 'Round voided.',
     danger: true,
   },
   close: {
     title: 'Close round',
-    effect: 'Ends the round as it stands. No money moves, and a late win is still paid.',
     success: 'Round closed.',
   },
 };
@@ -67,7 +72,8 @@ const ENDINGS = {
  */
 export const endRound = async (round, how) => perform({
   ...ENDINGS[how],
-  ...(how === 'void' && (await readCluster()).feature_level >= 10 && { effect: `${ENDINGS.void.effect} ${AFTER_VOID}` }),
+  effect: how === 'void' ? voidEffect((await readCluster()).feature_level)
+    : 'Ends the round as it stands. No money moves, and a late win is still paid.',
   movesMoney: true,
   fields: reasonField(),
   prepare: ({ reason }) => change(round, how, { reason }),

@@ -1,4 +1,4 @@
-// The fees that a provider has charged together with a win. The void of the win leaves them.
+// The fees that a provider has charged together with a win. At feature level 10, the void of the win leaves them.
 /** @import {Entry} from './types.js' */
 import { get, path } from './api.js';
 import { readCluster } from './health.js';
@@ -6,13 +6,14 @@ import { owner } from './round.js';
 
 /**
  * The standing adjustments that took money from the player in the win's round, and that were booked at
- * the win's time, as all entries of one request are. Below feature level 10 none can be voided.
+ * the win's time, as all entries of one request are. Below feature level 10 none can be voided, and from
+ * level 11 they go with their win.
  * @param {Entry} win
  * @returns {Promise<Entry[]>}
  */
 export async function feesOf(win) {
   const { type, player = '', currency, at } = win;
-  if (type !== 'win' || (await readCluster(win.shard)).feature_level < 10) return [];
+  if (type !== 'win' || (await readCluster(win.shard)).feature_level !== 10) return [];
   /** @type {{transactions: Entry[]}} */
   const { transactions } = await get(path`/players/${player}/transactions`, { type: 'adjust', currency, from: at, to: at });
   const fees = transactions.filter(({ provider, round, outcome, debit }) =>

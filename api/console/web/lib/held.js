@@ -3,11 +3,13 @@
 /** @import {Bonus, Entry, Params, Principal} from './types.js' */
 import { formatMoney, isZero, toUnits } from './amount.js';
 import { get, path } from './api.js';
+import { closesRows } from './exceptions.js';
 import { roundOf, settledRound } from './round.js';
 import { formatTime } from './time.js';
 
 /** @type {Params} By the ledger's cause. The other causes are told with their amounts. */
 const CAUSES = {
+  after_void: 'It came after staff had voided a part of its play.',
   stake_voided: 'Staff have voided its stake.',
   round_voided: 'Staff have voided its round.',
   stake_returned: 'The provider has returned its stake.',
@@ -16,6 +18,9 @@ const CAUSES = {
   duplicate_player: 'Another copy of this player paid its stake from a bonus.',
   fee: 'It may return a fee that was never taken.',
 };
+
+/** The causes of a win whose play has two versions. All but the first are from below feature level 11. */
+const AFTER_VOID = ['after_void', 'stake_voided', 'round_voided', 'corrects_void'];
 
 /** @type {Params} For when the round and the provider's settings no longer show the ledger's cause. */
 const FORMER_CAUSES = {
@@ -67,17 +72,19 @@ export async function bonusDeadline({ bonus: id, bonus_amount: part = '0', playe
 }
 
 /**
- * Adds `why` and `deadline` to each win. A failed lookup must not hide the win.
+ * Adds `why`, `deadline` and `hasVersions` to each win. A failed lookup must not hide the win.
  * @param {Entry[]} wins
- * @returns {Promise<(Entry & {why: string, deadline?: string})[]>}
+ * @returns {Promise<(Entry & {why: string, deadline?: string, hasVersions: boolean})[]>}
  */
 export function withCauses(wins) {
   const providers = new Map([...new Set(wins.map(({ provider }) => provider))]
     .map((id) => [id, Promise.resolve().then(() => get(path`/providers/${id}`))]));
+  const choosesVersions = wins.some(({ hold_cause: cause = '' }) => AFTER_VOID.includes(cause)) && closesRows().catch(() => false);
   return Promise.all(wins.map(async (win) => ({
     ...win,
     why: await Promise.resolve(providers.get(win.provider)).then((provider) => causesOf(win, provider))
       .catch(() => ({ ...CAUSES, ...FORMER_CAUSES })[win.hold_cause ?? ''] ?? 'Not checked: the cause could not be read.'),
     deadline: await bonusDeadline(win),
+    hasVersions: AFTER_VOID.includes(win.hold_cause ?? '') && await choosesVersions,
   })));
 }

@@ -10,11 +10,17 @@ import { formatTime } from './time.js';
 /** @type {Record<string, string | undefined>} A notice's few words in a queue's row. */
 const MARKS = { restricted: 'Restricted', write_off: 'Write-off: ask a supervisor', unchecked: 'Not checked' };
 
+/** The server's text names the row as a program does. */
+const OPEN_ROW = 'The player has an open exception. If this correction is for it, settle it from its row instead, ' +
+  'so that nobody settles it again.';
+
 /**
  * @param {Notice} notice
  * @param {string} [player]
  */
-function addressOf({ id, principal, gateway, requested_by: requester }, player) {
+function addressOf({ code, id, principal, gateway, requested_by: requester, player: other }, player) {
+  if (code === 'exception') return href('exceptions', { player: other ?? player });
+  if (other) return href('search', { q: id, player: other });
   if (requester) return href('approval', { id });
   if (gateway) return href('unallocated', { id, gateway });
   return principal && href('transaction', { id, provider: principal, player });
@@ -30,8 +36,8 @@ export function noticeWarnings({ notices = [], notices_omitted: omitted }, playe
   const shown = notices.map((notice) => {
     const address = addressOf(notice, player);
     return {
-      text: notice.text,
-      detail: [notice.at && formatTime(notice.at), notice.reason && `“${notice.reason}”`].filter(Boolean).join(' · '),
+      text: notice.code === 'exception' ? OPEN_ROW : notice.text,
+      detail: [notice.code === 'exception' && notice.id, notice.at && formatTime(notice.at), notice.reason && `“${notice.reason}”`].filter(Boolean).join(' · '),
       links: address ? [{ text: 'Open', href: address }] : [],
       mark: notice.stops ? MARKS[notice.code] ?? 'Check first' : undefined,
       informs: !notice.stops,

@@ -4,6 +4,7 @@
 import { formatMoney, isZero, sum, toUnits } from './amount.js';
 import { ApiError, getSome, request } from './api.js';
 import { withNotices } from './notices.js';
+import { readSettings } from './restrictions.js';
 import { previewResult } from './result.js';
 import { distinct, linksTo } from './warnings.js';
 
@@ -15,7 +16,7 @@ const TOLD_BY_FUNDS = [...VOIDS, 'win_release', 'settle', 'correction', 'bonus_g
 /** It is of these too, once a debt or a bonus takes a part. They have a preview from feature level 10. */
 const PAYMENTS = ['deposit', 'withdrawal_cancel', 'withdrawal_return', 'refund', 'chargeback', 'reversal', 'unallocated_assign'];
 
-const PREVIEWED = [...TOLD_BY_FUNDS, ...PAYMENTS, 'withdrawal', 'withdrawal_confirm', 'unallocated_refund', 'bonus_end'];
+const PREVIEWED = [...TOLD_BY_FUNDS, ...PAYMENTS, 'withdrawal', 'withdrawal_confirm', 'unallocated_refund', 'bonus_end', 'resolve'];
 
 /** @param {string} type Of an operation. */
 export const isVoid = (type) => VOIDS.includes(type);
@@ -66,13 +67,16 @@ const ONLY_NOTED = 'This books nothing. It only notes that the payout may have b
  * Staff who have paid before they confirm must be able to say so.
  * @param {Change} change
  * @param {unknown} error Of its preview.
- * @returns {Change}
+ * @returns {Promise<Change>}
  */
-function delayedPayout(change, error) {
+async function delayedPayout(change, error) {
   const code = error instanceof ApiError && error.problem.code;
   if (change.type !== 'withdrawal_confirm' || change.approval || !code || !DELAYS.includes(code)) throw error;
   const cause = { player_frozen: 'The player is frozen', withdrawals_locked: 'The player’s withdrawals are locked' }[code] ?? 'The player has a debt';
-  return { ...change, result: ONLY_NOTED, notices: [{ text: `${cause}, so do not pay this out. Go on only if it has been paid already.` }] };
+  const settings = code === 'player_in_debt' ? []
+    : await readSettings(change.player ?? '', code === 'player_frozen' ? 'frozen' : 'withdrawals_locked').catch(() => []);
+  const detail = settings.map(({ principal, reason }) => `Set by ${principal}${reason ? `: “${reason}”` : ''}`).join(' · ');
+  return { ...change, result: ONLY_NOTED, notices: [{ text: `${cause}, so do not pay this out. Go on only if it has been paid already.`, detail }] };
 }
 
 /**
@@ -83,7 +87,7 @@ function delayedPayout(change, error) {
  * @returns {Promise<Change>}
  */
 export async function previewed(unjudged, known = {}) {
-  const [{ type = '', player }, asked] = [unjudged, withNotices(unjudged, known)];
+  const [{ type = '', player, version }, asked] = [unjudged, withNotices(unjudged, known)];
   let forecast;
   try {
     forecast = PREVIEWED.includes(type) ? await dryRun(asked.call) : undefined;
@@ -95,10 +99,11 @@ export async function previewed(unjudged, known = {}) {
   const differs = PAYMENTS.includes(type) && effects.some(({ debt, bonus }) => !isZero(debt) || !isZero(bonus));
   const losses = effects.filter((each) => toUnits(each.written_off) > 0n);
   const most = losses.reduce((max, { written_off: lost }) => (toUnits(lost) > toUnits(max) ? lost : max), '0');
+  const releases = type === 'win_release' || (version !== undefined && version !== 'casino');
   return {
     ...change,
     call: isVoid(type) ? { ...change.call, body: { ...Object(change.call.body), max_write_off: most } } : change.call,
-    result: isToldByFunds(type) || differs ? previewResult(effects) : change.result,
+    result: isToldByFunds(type) || version || differs ? previewResult(effects, releases) : change.result,
     warnings: distinct([...await holdWarnings(player, losses), ...change.warnings ?? []]),
     preview: { effects, needs_approval },
   };

@@ -14,12 +14,13 @@ import { label, limitText } from './text.js';
 
 /** By code. Each replaces a title and an advice that staff could not follow. */
 const TEXTS = new Map(Object.entries({
+  already_resolved: 'This has been settled already, so nothing was booked. The player’s history shows how.',
   already_settled: 'The provider has already paid a win for this. To return the stake, void that win first, or the whole round.',
   bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
-  choice_required: 'Staff have paid a missing win in this round in the meantime. Open the release again.',
+  choice_required: 'Staff have paid a missing win or voided a win of this play in the meantime. Open the release again.',
   cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
   currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',
-  exceeds_deposit: 'Refunds and chargebacks together cannot exceed their deposit.',
+  exceeds_deposit: 'That is more than is left of the deposit.',
   fee_unclear: 'A win of this round came with a fee that may belong to another win. Void that win ' +
     'alone, return its fee if the player is owed it, and then void the round.',
   hold_closed: 'The withdrawal has already been confirmed or cancelled, or has expired. If an ' +
@@ -47,6 +48,15 @@ const TEXTS = new Map(Object.entries({
   withdrawal_pending: 'A bonus for a deposit has to wait until the pending withdrawal has ended.',
   withdrawals_locked: 'The player’s withdrawals are locked. Unlock them first.',
 }));
+
+/** @type {Record<string, string>} By code: why the version of a play cannot be taken. */
+export const VERSION_ERRORS = {
+  choice_required: 'Staff have paid a missing win in this round, which may be the same money as a held win. ' +
+    'Decide that held win first, on its own page.',
+  idempotency_conflict: 'This play has been decided with another version, so nothing was booked.',
+  settle_stands: 'Staff have paid a missing win in this round, which may be the same money as the voided win. ' +
+    'This version can be taken once that payment is voided.',
+};
 
 const FOR_PROGRAMMERS = /\/v1\b|openapi\.yaml|\bnew id\b|without an id|DISPUTE:/;
 

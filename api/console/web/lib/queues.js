@@ -4,15 +4,13 @@
 // and each count stops at 25, so its cost depends neither on the ledger nor on how staff move about.
 /** @import {Query} from './types.js' */
 import { request } from './api.js';
-import { readCluster } from './health.js';
+import { DOUBTS, closesRows, knownKinds } from './exceptions.js';
 import { pageSignal } from './router.js';
 import { addDays, today, zone } from './time.js';
 
-export const DOUBT_DAYS = 30;
+const DOUBT_DAYS = 30;
 export const SLOW_PROVIDERS = 'florin.slow-providers'; // in localStorage
 
-const DOUBTS = ['win_with_settle', 'win_after_final', 'rollback_after_win', 'win_without_stake', 'rejected_win',
-  'withdrawal_in_doubt', 'withdrawal_forced'];
 const COUNT_UP_TO = 25;
 const COUNT_EVERY_MS = 30_000;
 
@@ -30,14 +28,6 @@ const reader = (path, member, filter) => async (limit, query, signal = pageSigna
   return { items: page[member], next: page.next };
 };
 
-/**
- * Two kinds begin at feature level 10, and a shard of 1.2.0 would refuse their names.
- * @param {string[]} kinds Of the exceptions report.
- */
-export const knownKinds = async (kinds) =>
-  ((await readCluster()).feature_level >= 10 ? kinds
-    : kinds.filter((kind) => !['win_without_stake', 'rejected_win'].includes(kind)));
-
 /** @param {Query} filter */
 const newestExceptions = (filter) => reader('/reports/exceptions', 'rows', { ...filter, order: 'newest' });
 
@@ -45,14 +35,16 @@ const newestExceptions = (filter) => reader('/reports/exceptions', 'rows', { ...
 export const READERS = {
   approvals: reader('/approvals', 'approvals'),
   'held-wins': reader('/held-wins', 'wins'),
+  'voided-plays': async (...args) =>
+    (await closesRows() ? newestExceptions({ kind: 'after_void' })(...args) : { items: [], next: null }),
   'stuck-rounds': (...args) =>
     newestExceptions({ kind: 'stuck_round', exclude_provider: localStorage.getItem(SLOW_PROVIDERS) ?? '' })(...args),
   unallocated: reader('/unallocated', 'payments', { status: 'unresolved' }),
   'kept-events': reader('/kept-events', 'events'),
   withdrawals: reader('/withdrawals', 'withdrawals', { status: 'pending', notices: false }),
-  // A row that turns out to be right stays in the report, so this reads only recent ones.
-  'payments-to-check': async (...args) =>
-    newestExceptions({ kind: (await knownKinds(DOUBTS)).join(), from: addDays(today(), -DOUBT_DAYS), tz: zone() })(...args),
+  // Below feature level 11 no row can be closed, so this reads only recent ones there.
+  'payments-to-check': async (...args) => newestExceptions(await closesRows() ? { kind: DOUBTS.join() }
+    : { kind: (await knownKinds(DOUBTS)).join(), from: addDays(today(), -DOUBT_DAYS), tz: zone() })(...args),
   'closed-accounts': reader('/players', 'players', { status: 'closed_with_funds' }),
 };
 

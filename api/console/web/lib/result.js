@@ -1,6 +1,7 @@
 // What a request does to the player's money, in one sentence. Every screen shows it first.
 /** @import {Effect, Operation, Posted} from './types.js' */
 import { absolute, formatAmount, formatIn, formatMoney, isZero, negate, sum, toUnits } from './amount.js';
+import { VERSIONS } from './exceptions.js';
 import { plural } from './text.js';
 
 /** @typedef {'present' | 'past'} Tense */
@@ -22,14 +23,16 @@ const conjugator = (tense) => (verb) => (tense === 'past' && PAST.get(verb)) || 
  * @param {Record<string, string>} funds The change of each, by its name. The first is plain cash.
  * @param {string} lost What the casino writes off.
  * @param {Tense} tense
+ * @param {string} released Held money is in the balance already, but the player gains it only by its release.
  */
-function changeText(currency, funds, lost, tense) {
+function changeText(currency, funds, lost, tense, released) {
   const verb = conjugator(tense);
   const money = (/** @type {string} */ amount) => formatMoney(absolute(amount), currency);
   const changed = Object.entries(funds).filter(([, change]) => !isZero(change));
   const net = sum(Object.entries(funds).map(([name, change]) => (name === 'debt' ? negate(change) : change)));
   const names = changed.map(([name]) => name).join();
   if (isZero(net) && isZero(lost)) {
+    if (tense === 'past' && toUnits(released) > 0n) return `This released ${money(released)} of held money.`;
     if (names === '') return `This ${verb('moves')} no money to or from the player.`;
     if (names === 'available,held' && toUnits(funds.held) < 0n) {
       return `This ${verb('makes')} ${money(funds.held)} of held money available to the player.`;
@@ -48,19 +51,31 @@ function changeText(currency, funds, lost, tense) {
   const isPlainCash = names === '' || names === Object.keys(funds)[0];
   const loss = toUnits(lost) > 0n ? `; the casino ${verb('loses')} ${money(lost)}`
     : `; the casino ${verb('gets')} back ${money(lost)} that it had written off`;
+  if (toUnits(released) > 0n && !isZero(net)) {
+    const gain = sum([released, net]);
+    const lead = toUnits(gain) < 0n ? `${verb('takes')} ${money(gain)} from the player`
+      : `${verb('gives')} the player ${isZero(gain) ? 'nothing more' : money(gain)}`;
+    const beside = toUnits(net) < 0n ? `${verb('takes')} ${money(net)} back` : `${verb('gives')} ${money(net)} back`;
+    const others = parts.filter((part) => /(bonus funds|debt)$/.test(part));
+    return `This ${lead}: it ${verb('releases')} ${money(released)}, and ${beside}` +
+      `${others.length > 0 ? ` (${others.join(', ')})` : ''}${isZero(lost) ? '' : loss}.`;
+  }
   return `This ${whole}${isPlainCash ? '' : ` (${parts.join(', ')})`}${isZero(lost) ? '' : loss}.`;
 }
 
-/** @param {Effect[]} effects Of a preview. */
-export function previewResult(effects) {
+/**
+ * @param {Effect[]} effects Of a preview.
+ * @param {boolean} [releases] What leaves the held money is released, and not voided.
+ */
+export function previewResult(effects, releases = false) {
   if (effects.length === 0) return 'This has been booked already. No money moves again.';
   return effects.map(({ currency, available, held, bonus, debt, written_off: lost }) =>
-    changeText(currency, { available, held, 'in bonus funds': bonus, debt }, lost, 'present')).join(' ');
+    changeText(currency, { available, held, 'in bonus funds': bonus, debt }, lost, 'present', releases ? negate(held) : '0')).join(' ');
 }
 
 /** @param {Posted[]} posted Of an approved request. */
-export const postedResult = (posted) => posted.map(({ currency, cash, bonus, debt, written_off: lost }) =>
-  changeText(currency, { cash, 'in bonus funds': bonus, debt }, lost, 'past')).join(' ');
+export const postedResult = (posted) => posted.map(({ currency, cash, bonus, debt, written_off: lost, released = '0' }) =>
+  changeText(currency, { cash, 'in bonus funds': bonus, debt }, lost, 'past', released)).join(' ');
 
 /**
  * @typedef {object} Figures Formatted with their currency.
@@ -76,7 +91,7 @@ export const postedResult = (posted) => posted.map(({ currency, cash, bonus, deb
  * @param {Tense} tense
  */
 export function statedResult(operation, { amount, released, ofPayment }, tense) {
-  const { type, free_rounds: rounds, provider, currency = '' } = operation;
+  const { type, free_rounds: rounds, provider, version, currency = '' } = operation;
   const verb = conjugator(tense);
   const may = tense === 'past' ? 'may have taken' : 'may take';
   const sumText = amount ?? 'the amount';
@@ -86,6 +101,9 @@ export function statedResult(operation, { amount, released, ofPayment }, tense) 
     case 'round_void':
       return `This ${verb('reverses')} the round’s bets and wins, but ${may} less than the wins from the player.`;
     case 'round_close': return `This ${verb('closes')} the round, and ${verb('moves')} no money.`;
+    case 'resolve':
+      return version ? `This ${verb('takes')} ${version === 'both' ? '' : 'the '}${VERSIONS[version].name.toLowerCase()} of a voided play.`
+        : `This ${verb('closes')} the row for good, and ${verb('moves')} no money.`;
     case 'win_release': return `This ${verb('releases')} a held win${amount ? ` of ${amount}` : ''}.`;
     case 'settle': return `This ${verb('gives')} the player ${sumText} as a missing win.`;
     case 'settle_final': return `This ${verb('lets')} the player keep ${sumText} for good, and ${verb('moves')} no money.`;

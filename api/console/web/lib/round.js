@@ -41,7 +41,7 @@ export function wonFor({ won, transactions, wins_elsewhere: elsewhere = [] }, be
   const applied = transactions.filter(({ outcome }) => outcome === 'applied');
   const isOtherBet = (/** @type {string | undefined} */ id) => id !== bet && applied.some((each) => each.type === 'bet' && each.id === id);
   const others = [...applied, ...elsewhere].filter((win) => bet && win.type === 'win' && isOtherBet(win.bet) &&
-    !applied.some((each) => each.type === 'rollback' && each.original === win.id));
+    win.lifecycle !== 'reversed' && !applied.some((each) => each.type === 'rollback' && each.original === win.id));
   return sum([won, ...others.map((win) => negate(win.requested ?? win.amount))]);
 }
 

@@ -1,6 +1,7 @@
 // Labels, counts and sizes as text.
 
 const LABELS = new Map(Object.entries({
+  after_void: 'Play continued after a void',
   asked: 'Requested',
   at: 'Time',
   bets: 'Stakes',
@@ -15,7 +16,10 @@ const LABELS = new Map(Object.entries({
   kept_event_dismiss: 'Dismissal of a gateway event',
   ngr: 'NGR',
   payout_thirdparty: 'Payout failed',
+  rejected_chargeback: 'Chargeback that was not booked',
+  rejected_deposit: 'Deposit paid, but rejected',
   rejected_win: 'Win rejected for good',
+  resolve: 'Decision on an exception',
   rollback_after_win: 'Stake returned, but its win stands',
   rtp: 'RTP',
   self_excluded: 'Self-excluded',

@@ -3,17 +3,18 @@
 /** @import {Change} from '../lib/outbox.js' */
 /** @import {Approval, Params, Warning} from '../lib/types.js' */
 /** @import {Cursor} from '../ui/load.js' */
-import { amountText, approving, decide, describeApproval } from '../actions/approvals.js';
+import { amountText, approving, decide, describeApproval, titleOf } from '../actions/approvals.js';
 import { approvalCause } from '../lib/allowance.js';
 import { ApiError, get, getSome, path } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
+import { playAddress } from '../lib/exceptions.js';
 import { noticeWarnings } from '../lib/notices.js';
 import { originalName } from '../lib/operation.js';
 import { causeText } from '../lib/problems.js';
 import { noteCount } from '../lib/queues.js';
 import { href } from '../lib/router.js';
 import { can, session } from '../lib/session.js';
-import { messageOf, operationName } from '../lib/text.js';
+import { messageOf } from '../lib/text.js';
 import { Obstacle, distinct } from '../lib/warnings.js';
 import { staffButton } from '../ui/access.js';
 import { fundsTables, noticeList, postedTable, resultLine, warningNotice } from '../ui/effects.js';
@@ -39,7 +40,7 @@ const approvalLink = ({ approval }, text) =>
 
 /** @param {Approval} approval A pending one. */
 export const waitingText = (approval) =>
-  `${operationName(approval.operation.type)}, ${amountText(approval)}, ` +
+  `${titleOf(approval.operation)}, ${amountText(approval)}, ` +
   `${approval.operation.round ? `round ${approval.operation.round}, ` : ''}requested by ${approval.requested_by}.`;
 
 /**
@@ -78,7 +79,7 @@ async function readApprovals(filter, after) {
 const approvalTable = ({ approvals }) =>
   table(approvals, [
     { title: 'Requested', cell: (each) => time(each.requested_at) },
-    { title: 'Request', cell: (each) => approvalLink(each, operationName(each.operation.type)) },
+    { title: 'Request', cell: (each) => approvalLink(each, titleOf(each.operation)) },
     { title: 'Status', cell: (each) => badge(each.status) },
     { title: 'Player', cell: (each) => playerLink(each.operation.player) },
     { title: 'By', cell: (each) => personLink(each.requested_by) },
@@ -119,12 +120,14 @@ function statusText(approval, isExplained) {
  * @param {Approval} approval
  * @param {Change['facts']} described
  */
-function requestFacts({ operation }, described) {
-  const { player, provider, gateway, original, round, bet, reason } = operation;
+function requestFacts({ operation, status }, described) {
+  const { player, provider, gateway, original, round, bet, reason, resolves: seq, resolves_id: id, version } = operation;
   /** @type {Record<string, Child>} */
   const linked = {
     Player: playerLink(player),
     [originalName(operation)]: searchLink(original, player),
+    'Closes the row of': [searchLink(id, player), version && status === 'pending' &&
+      [' · ', h('a', { href: playAddress({ seq, id, player }) }, 'Compare versions')]],
     Round: roundLink(round, { provider, player }),
     Bet: searchLink(bet, player),
     Provider: idLink('provider', provider),

@@ -4,7 +4,7 @@
 /** @import {Cursor} from '../ui/load.js' */
 /** @import {Named} from '../ui/names.js' */
 /** @import {Column} from '../ui/table.js' */
-import { releaseWin, voidTransaction } from '../actions/money.js';
+import { compareVersions, releaseWin, voidTransaction } from '../actions/money.js';
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
 import { sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
@@ -12,7 +12,7 @@ import { div, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
 import { rowWarnings } from '../lib/notices.js';
 import { identityOf } from '../lib/player.js';
-import { DOUBT_DAYS, READERS, SLOW_PROVIDERS, counts, noteCount } from '../lib/queues.js';
+import { READERS, SLOW_PROVIDERS, counts, noteCount } from '../lib/queues.js';
 import { href, refresh, remember } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label, plural } from '../lib/text.js';
@@ -27,6 +27,7 @@ import { paged } from '../ui/load.js';
 import { playerCell, withNames } from '../ui/names.js';
 import { table } from '../ui/table.js';
 import { card, empty, money, notice, pageHeader, tabs, time } from '../ui/widgets.js';
+import { closingColumn, openRowColumns, withClosing } from './exceptions.js';
 import { failingNotices } from './failing.js';
 import { CONFIRMED_TODAY } from './payments.js';
 import { isUnsettled } from './player-funds.js';
@@ -72,14 +73,14 @@ const leftoverColumns = () => [
   { title: 'Debt', amount: (row) => row.debt, tone: () => 'alarming' },
 ];
 
-/** @returns {(Column<Entry & {why: string}> | false)[]} */
+/** @returns {(Column<Entry & {why: string, hasVersions: boolean}> | false)[]} */
 const heldWinColumns = () => [
   { title: 'Time', cell: (win) => time(win.at) },
   { title: 'Type', cell: (win) => label(win.type), class: 'wide' },
   { title: 'Transaction', cell: (win) => transactionLink(win.id, win) },
   { title: 'Player', cell: playerCell },
   { title: 'Provider', cell: sourceOf, class: 'wide' },
-  { title: 'Why it is held', cell: (win) => win.why, class: 'wrap' },
+  { title: 'Why it is held', cell: (win) => [win.why, win.hasVersions && div({}, compareVersions(win))], class: 'wrap' },
   { title: 'Amount', amount: (win) => win.held_amount, currency: (win) => win.currency },
   can('support') && { title: '', class: 'actions', cell: (win) => waitingLink(win) ?? [
     staffButton('disputes', 'Release', () => releaseWin(win), 'small'),
@@ -107,13 +108,17 @@ const stuckRoundColumns = () => [
   { title: 'Open stakes', amount: (row) => row.amount, currency: (row) => row.currency },
 ];
 
-/** @returns {Column<Row>[]} */
-const doubtColumns = () => [
+/**
+ * @param {Row[]} rows
+ * @returns {(Column<Row> | false)[]}
+ */
+const playColumns = (rows) => [
   { title: 'Time', cell: (row) => time(row.at) },
-  { title: 'What happened', cell: (row) => label(row.kind), class: 'wrap' },
-  { title: 'Transaction', cell: (row) => transactionLink(row.id, row) },
+  { title: 'Round or transaction', cell: (row) => roundLink(row.round, row) || transactionLink(row.id, row) },
   { title: 'Player', cell: playerCell },
-  { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency },
+  { title: 'Provider', cell: (row) => idLink('provider', row.provider), class: 'wide' },
+  { title: 'Provider’s version adds', amount: (row) => row.amount, signed: true, currency: (row) => row.currency },
+  closingColumn(rows),
 ];
 
 /** @returns {(Column<Unallocated> | false)[]} */
@@ -191,7 +196,7 @@ const withdrawalColumns = () => [
 ];
 
 /**
- * @type {{name: string, title: string, tab?: string, summary: string, columns: () => (Column<any> | false)[],
+ * @type {{name: string, title: string, tab?: string, summary: string, columns: (rows: any[]) => (Column<any> | false)[],
  *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, total?: (row: any) => string, none?: string}[]}
  */
 export const QUEUES = [
@@ -203,6 +208,13 @@ export const QUEUES = [
     total: (win) => win.held_amount,
     remark: ({ deadline }) => deadline && warningNotice(deadline),
     columns: heldWinColumns,
+  },
+  {
+    name: 'voided-plays',
+    title: 'Voided plays',
+    summary: 'The provider has gone on after a void by staff',
+    rows: (rows) => withClosing(rows).then(withNames),
+    columns: playColumns,
   },
   {
     name: 'stuck-rounds',
@@ -237,9 +249,9 @@ export const QUEUES = [
   {
     name: 'payments-to-check',
     title: 'Payments to check',
-    summary: `Perhaps paid twice, left unpaid, or paid despite a lock, in the last ${DOUBT_DAYS} days`,
-    rows: withNames,
-    columns: doubtColumns,
+    summary: 'Perhaps paid twice, left unpaid, or paid despite a lock',
+    rows: (rows) => withClosing(rows).then(withNames),
+    columns: openRowColumns,
   },
   {
     name: 'closed-accounts',
@@ -284,7 +296,7 @@ export function attentionPage(params) {
       paged(read, ({ items, cut }, partial) => [
         cut && notice('warn', 'More may be waiting. Choose Next to search further.'),
         queue.total && totalLine(items, queue.total, partial),
-        div('queue', table(items, queue.columns(), none, { stacked: true, remark: queue.remark })),
+        div('queue', table(items, queue.columns(items), none, { stacked: true, remark: queue.remark })),
       ]),
       queue.name === 'withdrawals' ? h('a', { href: CONFIRMED_TODAY }, 'Confirmed today')
         : queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),

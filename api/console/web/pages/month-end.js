@@ -7,7 +7,8 @@ import { currencyCodes } from '../lib/catalogue.js';
 import { coveredDays, daysOf, formatDays, spanOf } from '../lib/coverage.js';
 import { csvFile } from '../lib/csv.js';
 import { div, h } from '../lib/dom.js';
-import { READERS, knownKinds } from '../lib/queues.js';
+import { closesRows, knownKinds } from '../lib/exceptions.js';
+import { READERS } from '../lib/queues.js';
 import { href } from '../lib/router.js';
 import { formatCount, label } from '../lib/text.js';
 import { addDays, endOfDay, startOfDay, today, zone, zones } from '../lib/time.js';
@@ -27,16 +28,16 @@ const ROWS_MAX = 10_000;
 const COUNT_UP_TO = 100;
 const QUEUE_ROWS = 1000;
 
-const OPEN_ITEMS = [['stuck_round', 'Stuck rounds'], ['held_win', 'Held wins'],
+const OPEN_ITEMS = [['stuck_round', 'Stuck rounds'], ['held_win', 'Held wins'], ['after_void', 'Voided plays'],
   ['unmatched_settle', 'Missing wins paid by staff'], ['win_after_final', 'Wins after a final missing win']];
 
-/** A row of these stays even when it is right, so only the month's own are counted. */
+/** Below feature level 11 a row of these cannot be closed, so only the month's own are counted there. */
 const ITEMS_TO_CHECK = [['win_with_settle', 'Wins kept beside a missing win'],
   ['rollback_after_win', 'Stakes returned while their win stands'],
   ['win_without_stake', 'Wins paid without their stake'], ['rejected_win', 'Wins rejected for good'],
   ['withdrawal_in_doubt', 'Withdrawals given back, but perhaps paid out'],
   ['withdrawal_forced', 'Payouts despite a lock or an ended hold'],
-  ['rejected_chargeback', 'Chargebacks that were not booked']];
+  ['rejected_chargeback', 'Chargebacks that were not booked'], ['rejected_deposit', 'Deposits paid, but rejected']];
 
 /** A title, a report and its grouping. */
 const DOWNLOADS = [
@@ -165,12 +166,13 @@ async function readOpenItems(query) {
   const queue = (title, address, read, time) => readQueue(read).then(({ items, next }) =>
     ({ title, address, count: `${items.filter((item) => item[time] <= end).length}${next ? '+' : ''}` }));
   const items = [];
+  const closes = await closesRows();
   const known = await knownKinds([...OPEN_ITEMS, ...ITEMS_TO_CHECK].map(([kind]) => kind));
   // One at a time, because a node runs only a few reports at once.
   for (const item of [...OPEN_ITEMS, ...ITEMS_TO_CHECK]) {
     const [kind, title] = item;
     if (!known.includes(kind)) continue;
-    const from = OPEN_ITEMS.includes(item) ? '' : query.from;
+    const from = closes || OPEN_ITEMS.includes(item) ? '' : query.from;
     const { rows, next } = await report('exceptions', { ...query, from, kind, limit: `${COUNT_UP_TO}` });
     const address = href('reports', { ...segmentLink(query), from: from || '2000-01-01', name: 'exceptions', kind });
     items.push({ title, address, count: `${rows.length}${next ? '+' : ''}` });

@@ -1,6 +1,6 @@
 // The other accounts of a player's person, and the break that covers them all.
 /** @import {Player} from '../lib/types.js' */
-import { exclusionWarnings, otherAccounts, update } from '../actions/player.js';
+import { checkExclusion, exclusionWarnings, otherAccounts, update } from '../actions/player.js';
 import { findPlayer, playerText } from '../lib/find-player.js';
 import { statusText, zoneOf } from '../lib/player.js';
 import { formatTime } from '../lib/time.js';
@@ -27,6 +27,7 @@ export const takeBreak = (player) => perform({
   fields: [field('Length', select('hours', BREAK_HOURS)), reasonField()],
   async prepare({ hours, reason }) {
     const until = new Date(Date.now() + Number(hours) * 3_600_000).toISOString();
+    await checkExclusion(player, { status: 'self_excluded', until });
     return {
       ...update(player, { status: 'self_excluded', until, lapses: true, reason },
         ['Until', `${formatTime(until, zoneOf(player))} ${zoneOf(player)}`], ['Also covers', otherAccounts(player).join(', ')]),
@@ -36,12 +37,14 @@ export const takeBreak = (player) => perform({
   },
 });
 
+const OTHER_SHARD = 'These accounts are on different shards, and cannot be linked. Exclude each one separately.';
+
 /** @param {Player} player */
 const link = (player) => perform({
   title: 'Link account',
   effect: 'Records that both accounts belong to one person. Each keeps its own money and limits. ' +
     'The longest self-exclusion is copied to all of the person’s accounts. It forfeits their bonuses, and stays after unlinking.',
-  errors: { shard_conflict: 'These accounts are on different shards, and cannot be linked. Exclude each one separately.' },
+  errors: { shard_conflict: OTHER_SHARD },
   success: 'Accounts linked.',
   danger: true,
   player,
@@ -50,6 +53,7 @@ const link = (player) => perform({
     const other = typed.includes('@') ? (await findPlayer(typed)).id : typed;
     /** @type {Player | undefined} */
     const found = await readAccount(other);
+    if (found && found.shard !== player.shard) throw new Error(OTHER_SHARD);
     return update(player, { same_person_as: other, reason },
       ['Same person as', found?.accounts?.join(', ') ?? (found ? playerText(found) : other)],
       [`Status of ${other}`, found && `${statusText(found.restriction ?? found, found)}${found.frozen ? ', frozen' : ''}`]);

@@ -101,16 +101,20 @@ export const totalsCard = (player) =>
   }));
 
 /**
- * The rounds of some entries, each once.
+ * The rounds of some entries, each once. A win under another round id counts in the round of its bet,
+ * so a round that has nothing but such wins is left out beside that one.
  * @param {Entry[]} entries
  * @param {string} player
  * @returns {Promise<Round[]>}
  */
-function roundsOf(entries, player) {
+async function roundsOf(entries, player) {
   const names = entries.map((entry) => ({ round: entry.round, provider: providerOf(entry), player }));
   const distinct = new Map(names.map((name) => [`${name.provider} ${name.round}`, name]));
-  return Promise.all([...distinct.values()]
+  const rounds = await Promise.all([...distinct.values()]
     .filter(({ round, provider }) => round && provider).map((name) => readRound(name, 50)));
+  const counted = new Set(rounds.flatMap(({ wins_elsewhere: wins = [] }) => wins.map(({ seq }) => seq)));
+  return rounds.filter(({ transactions, next }) => next || !transactions.some(({ seq }) => counted.has(seq)) ||
+    transactions.some(({ seq, type }) => ['bet', 'win', 'adjust', 'settle'].includes(type) && !counted.has(seq)));
 }
 
 /** @param {string} typed An amount, or two with a dash between them. */

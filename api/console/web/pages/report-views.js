@@ -13,8 +13,10 @@ import { barChart } from '../ui/chart.js';
 import { select } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { playerLink, roundLink, searchLink, transactionLink } from '../ui/links.js';
+import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { button, card, clipped, money, muted, stats } from '../ui/widgets.js';
+import { closingColumn, withClosing } from './exceptions.js';
 
 /** The chart's horizontal axis is the first of these that the report has. */
 const AXES =
@@ -109,7 +111,7 @@ function entryLink(row) {
  * @param {string} tz
  */
 const exceptionTable = (rows, tz) =>
-  table(rows, [
+  load(() => withClosing(rows), (closing) => table(closing, [
     { title: 'Time', cell: (row) => h('time', {}, formatTime(row.at, tz)) },
     { title: 'Kind', cell: (row) => label(row.kind) },
     { title: 'ID', cell: entryLink },
@@ -117,7 +119,8 @@ const exceptionTable = (rows, tz) =>
     { title: 'Source', cell: (row) => clipped(row.provider ?? row.gateway ?? row.key) },
     { title: 'Reason', cell: (row) => clipped(row.reason), class: 'wide' },
     { title: 'Amount', amount: (row) => row.amount, currency: (row) => row.currency },
-  ]);
+    closingColumn(closing),
+  ]));
 
 /**
  * @param {Row[]} rows

@@ -62,9 +62,10 @@ const REPORTS = [
   { name: 'exceptions', bars: ['amount'], limit: 50 },
 ];
 
-const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'tombstone', 'shortfall', 'debt', 'correction',
+const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'after_void', 'tombstone', 'shortfall', 'debt', 'correction',
   'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited', 'win_with_settle',
-  'rollback_after_win', 'win_without_stake', 'rejected_win', 'withdrawal_forced', 'withdrawal_in_doubt', 'rejected_chargeback'];
+  'rollback_after_win', 'win_without_stake', 'rejected_win', 'withdrawal_forced', 'withdrawal_in_doubt', 'rejected_chargeback',
+  'rejected_deposit'];
 
 /** @typedef {typeof REPORTS[number]} Definition */
 

@@ -4,6 +4,7 @@ import { accountName } from '../lib/accounts.js';
 import { formatIn, isZero, negate, sum } from '../lib/amount.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, h } from '../lib/dom.js';
+import { VERSIONS } from '../lib/exceptions.js';
 import { formatCount, label } from '../lib/text.js';
 import { idLink, personLink, playerLink, roundLink, transactionLink } from './links.js';
 import { entryBadge } from './outcome.js';
@@ -19,7 +20,7 @@ const netChange = ({ net_change: net, amount, debit }) => net ?? (debit.startsWi
 export const ENTRY_TYPES = ['bet', 'win', 'rollback', 'adjust', 'deposit', 'withdrawal',
   'withdrawal_confirm', 'withdrawal_cancel', 'withdrawal_return', 'refund', 'chargeback', 'reversal',
   'correction', 'opening_balance', 'settle', 'settle_final', 'win_release', 'round_close',
-  'round_void', 'bonus_grant', 'bonus_end'];
+  'round_void', 'resolve', 'bonus_grant', 'bonus_end'];
 
 /** @param {Entry} entry */
 export function stateOf(entry) {
@@ -34,7 +35,11 @@ export function stateOf(entry) {
 /** @param {Entry} entry */
 export function typeName({ type, credit, bonus_state, imported, actor, reinstates, category }) {
   if (imported) return `Imported ${label(type).toLowerCase()}`;
-  if (reinstates) return category === 'retake' ? 'Stake taken again' : 'Bet reinstated';
+  if (reinstates && category === 'retake') {
+    return /^(player|bonus):/.test(credit) ? 'Voided credit paid again' : 'Stake or fee taken again';
+  }
+  if (reinstates) return 'Bet reinstated';
+  if (type === 'resolve') return category ? `${VERSIONS[category].name} taken` : 'Exception dismissed';
   if (type === 'rollback' && (actor || category === 'void_again')) return 'Void';
   if (type === 'bonus_end' && bonus_state) return `Bonus ${bonus_state}`;
   if (type !== 'unallocated') return label(type);
@@ -89,7 +94,7 @@ function addedDebt({ type, outcome, amount, requested = amount, debt, debit, pos
  */
 export function signedAmount(entry) {
   const { type, amount, requested, debit } = entry;
-  if (type.startsWith('round_')) return undefined;
+  if (type.startsWith('round_') || type === 'resolve') return undefined;
   const isUndo = type === 'rollback' && entry.outcome === 'applied';
   const shown = isZero(amount) && !isUndo ? (requested ?? amount) : sum([amount, addedDebt(entry)]);
   return /^(player|bonus):/.test(debit) && !shown.startsWith('-') ? negate(shown) : shown;
@@ -197,6 +202,13 @@ const proof = (entry) =>
       ['Previous hash', copyable(entry.prev_hash, 'previous hash')],
     ]));
 
+/** @param {Entry} entry The ledger's own categories for voids are in the entry's name or badge. */
+function categoryText({ type, category }) {
+  if (type !== 'correction' && category === 'after_void') return 'Came after a void by staff';
+  const isTold = type === 'resolve' || (type !== 'correction' && ['retake', 'void_again', 'unpaid'].includes(category ?? ''));
+  return category && !isTold && `Category: ${category}`;
+}
+
 /** @param {Entry[]} entries Oldest first. */
 export const timeline = (entries) =>
   h('ol', 'timeline', entries.map((entry) => {
@@ -214,7 +226,7 @@ export const timeline = (entries) =>
       writeOff(entry) && div('muted', writeOff(entry)),
       provisionalPart(entry),
       bonusPart(entry) && div('muted', bonusPart(entry)),
-      entry.category && div('muted', `Category: ${entry.category}`),
+      categoryText(entry) && div('muted', categoryText(entry)),
       (entry.reason || entry.key) && h('blockquote', {},
         entry.reason && h('bdi', {}, entry.reason),
         entry.key && h('small', {}, 'By ', authorOf(entry),

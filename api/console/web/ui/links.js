@@ -46,4 +46,4 @@ export const searchLink = (id, player) => idLink('search', id, { id: null, q: id
 
 /** @param {{waiting?: {approval: string, type: string}}} row A payment or a held win. */
 export const waitingLink = ({ waiting }) => waiting && h('a', { href: href('approval', { id: waiting.approval }) },
-  `${{ unallocated_assign: 'Assignment', unallocated_refund: 'Refund', win_release: 'Release' }[waiting.type] ?? 'Void'} awaits approval`);
+  `${{ unallocated_assign: 'Assignment', unallocated_refund: 'Refund', win_release: 'Release', resolve: 'Version' }[waiting.type] ?? 'Void'} awaits approval`);
