@@ -73,9 +73,7 @@ test('a lock shows whose it is, and compliance takes it over', async () => {
   assert.equal((await read('players/lou')).locked_by_compliance, true);
 
   await anna.open('player', { id: 'lou' });
-  await (await anna.prepare('Close account', { Reason })).click();
-  await anna.see('Ask compliance to close the account', anna.dialog);
-  anna.assertNoErrors(/status of 403/);
+  assert.match(await (await anna.action('Close account')).getAttribute('title'), /scope “compliance”/);
   await anna.page.keyboard.press('Escape');
 });
 

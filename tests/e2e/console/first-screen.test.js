@@ -79,11 +79,12 @@ test('closing an account keeps its records, until compliance erases them', async
 
   await boss.open('player', { id: 'p-1003' });
   const header = boss.main.locator('.page-header');
-  await (await boss.prepare('Erase', { Reason }, header)).click();
-  await boss.see(/Erasesname, notes.*still has a balance/, boss.dialog);
-  await boss.look('erase-account');
-  boss.assertNoErrors(/status of 4(09|22)/);
+  await boss.prepare('Erase', { Reason }, header);
+  await boss.see('still has a balance', boss.dialog.locator('form'));
   await send('gateway', `withdrawals/${await hold('p-1003', '30')}/confirm`, {});
+  await boss.button('Review').click();
+  await boss.see('Erasesname, notes', boss.dialog);
+  await boss.look('erase-account');
   await boss.navigate(() => boss.button('Erase account').click());
   const { status, metadata } = await read('players/p-1003');
   assert.deepEqual([status, metadata], ['closed', undefined]);

@@ -85,7 +85,7 @@ test('a payout that is reported as paid after its return is among the payments t
   await send('platform', 'withdrawals/twice/confirm', { paid: true });
   await tab.open('attention', { queue: 'payments-to-check' });
   await tab.follow('came-back');
-  await tab.see(/reported as paid after it had come back.*tell a supervisor/);
+  await tab.see(/may have been paid out.*CorrectDismiss/);
   await tab.open('transaction', { id: 'twice', gateway: 'bank' });
   await tab.see('Returned', tab.main.locator('.page-header'));
 });

@@ -26,8 +26,8 @@ test('support links two accounts and begins a break, and compliance unlinks them
   await anna.open('player', { id: 'nora' });
   await anna.see('No other account', accounts);
 
-  await (await anna.prepare('Link account', { 'Other account': 'far', Reason })).click();
-  await anna.see('on different shards', anna.dialog);
+  await anna.prepare('Link account', { 'Other account': 'far', Reason });
+  await anna.see('on different shards', anna.dialog.locator('form'));
   await anna.open('player', { id: 'nora' });
   const confirm = await anna.prepare('Link account', { 'Other account': 'nora <b>', Reason });
   await anna.see('Same person asnora <b>', anna.dialog);

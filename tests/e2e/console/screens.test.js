@@ -164,7 +164,7 @@ test('an agent’s pages are accessible, fit a phone and use plain words', async
   const scope = { provider: win.provider, player: win.player };
   await post('platform', '/withdrawals', { id: 'lia-out', player: 'lia', currency: 'EUR', amount: '5', gateway: 'bank' });
   await cluster.nodes[0].request('provider', 'POST', '/v1/wins', { id: 'malformed', player: 'lia', currency: 'EUR', amount: '-1' });
-  const queues = ['held-wins', 'stuck-rounds', 'unallocated', 'kept-events', 'withdrawals', 'payments-to-check', 'closed-accounts'];
+  const queues = ['held-wins', 'voided-plays', 'stuck-rounds', 'unallocated', 'kept-events', 'withdrawals', 'payments-to-check', 'closed-accounts'];
   const pages = [
     ['overview'], ['players'], ['approvals'], ['payments'], ['reconciliation'],
     ['search', { q: 'player-' }],

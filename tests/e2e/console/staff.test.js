@@ -91,7 +91,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     ['round', { id: win.round, ...scope }],
     ['provider', { id: 'hub88' }],
     ['gateway', { id: 'stripe' }],
-    ...['held-wins', 'stuck-rounds', 'unallocated', 'kept-events', 'withdrawals', 'payments-to-check', 'closed-accounts'].map((queue) =>
+    ...['held-wins', 'voided-plays', 'stuck-rounds', 'unallocated', 'kept-events', 'withdrawals', 'payments-to-check', 'closed-accounts'].map((queue) =>
       ['attention', { queue }]),
     ...reports.map((name) => ['reports', { name }]),
     ['audit'],

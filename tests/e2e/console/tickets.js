@@ -61,7 +61,7 @@ function moneyTickets(cluster, cards, studio, junior) {
     studio.beforeIssue = null;
   }
 
-  const requests = new Map();
+  const [requests, rows] = [new Map(), new Map()];
   const ofRequest = {
     form: { Reason },
     setUp: async (player) => requests.set(player, await junior.ask('corrections', correction(player, '80'))),
@@ -130,6 +130,28 @@ function moneyTickets(cluster, cards, studio, junior) {
     release: { ...ofWin, button: 'Release win', worth: '2000', paid: entries('win_release') },
     'queued release': { ...ofWin, ...inQueue('held-wins'), button: 'Release', worth: '2000', paid: entries('win_release'), isDaily: true,
       work: (player) => WORK.release(player, player) },
+    version: {
+      button: 'Take provider’s version',
+      form: { Reason },
+      async setUp(player) {
+        await play('bets', player, '10', { id: `${player}-voided`, round: 'v' });
+        await send('platform', `transactions/${player}-voided/void`, { provider: 'demo', player, reason: 'Stuck' });
+        rows.set(player, await play('wins', player, '40', { bet: `${player}-voided`, round: 'v' }));
+      },
+      page: (player) => ['play', { id: rows.get(player).id, seq: rows.get(player).seq, provider: 'demo', player }],
+      paid: entries('win_release'),
+    },
+    'correction of a row': {
+      ...credit,
+      button: 'Correct',
+      form: { Amount: '80', Direction: 'credit', Reason },
+      async setUp(player) {
+        await bet(player);
+        await play('wins', player, '80', { bet: player });
+        await play('rollbacks', player, undefined, { original: player });
+      },
+      page: (player) => ['exceptions', { player }],
+    },
     void: { ...ofWin, button: 'Void win', paid: voids },
     'stuck bet': { ...ofRound, button: 'Void bet', page: atProvider, worth: '10', paid: voids, isDaily: true },
     'stuck bet without a round': {

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 
 import { page } from '../case.js';
+import { afterVoid, funded } from '../situations.js';
 
 export default [
   page('overview', { shows: 'EUR' }),
@@ -25,6 +26,8 @@ export default [
   page('statement?id=heavy', { shows: 'EUR' }),
   page('round?id=sample-round&provider=demo&player=sample', { shows: 'sample-bet' }),
   page('transaction?id=sample-bet&provider=demo&player=sample', { shows: 'sample-round' }),
+  page('play?id=@-late&provider=demo&player=@&seq={seq}', { given: [...funded, ...afterVoid], shows: 'take one version' }),
+  page('exceptions?player=@', { given: [...funded, ...afterVoid], shows: 'Compare versions' }),
   page('unallocated?id=sample-stray&gateway=adyen', { shows: '5.00' }),
   page('approval?id={approval}', { shows: 'Ticket-7' }),
   page('person?id=office', { shows: 'sample' }),
