@@ -145,7 +145,7 @@ test('releasing a win beside a missing win', async () => {
   await play('bets', 'flo', '1');
   const { id } = await play('wins', 'flo', '150');
   await compare([inQueue('held-wins', id, 'Release'), ofWin(id, 'Release win')], { 'This is': 'missing', Reason },
-    /^This takes 200.00 EUR from the player.*\nThis win is smaller than what staff paid/);
+    /^This takes 50.00 EUR from the player: it releases 150.00 EUR, and takes 200.00 EUR back.\nThis win is smaller than what staff paid/);
 });
 
 test('voids during a payout', async () => {

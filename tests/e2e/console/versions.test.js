@@ -70,6 +70,8 @@ test('the round leads to the versions, and an approver sees the row and the vers
   await anna.follow('Compare versions');
   await anna.perform('Take provider’s version', { Reason });
   await anna.button('Close', anna.dialog).click();
+  await anna.see('or waits for approval', anna.card('Casino’s version'));
+  anna.assertNoErrors(REFUSED);
   await boss.open('approvals');
   await boss.follow('Provider’s version of a play');
   await boss.see(new RegExp(`Closes the row of${win}.*VersionProvider’s version`), boss.card('Request'));
@@ -183,7 +185,7 @@ test('a win under another round counts once, and stays in its bet’s round afte
 });
 
 test('a settled line of a system bet leaves the open ones in view', async () => {
-  await cluster.ctlOk('provider', 'add', 'book', '--settlement', 'once');
+  await cluster.ctlOk('provider', 'add', 'book', '--settlement', 'once', '--require-session', 'no');
   cluster.keys.book = await cluster.addKey('book', 'provider');
   await cluster.addPlayer('ian', '100');
   for (const id of ['line-1', 'line-2', 'line-3']) await send('book', 'bets', money('ian', '5', { id, round: 'system' }));
@@ -215,9 +217,9 @@ test('a payout’s confirmation says who froze the player, and why', async () =>
   await cluster.addPlayer('kit', '100');
   const { id } = await send('gateway', 'withdrawals', payment('kit', '30'));
   await cluster.ok('anna', 'PATCH', '/v1/players/kit', { frozen: true, reason: 'Stolen card' });
-  await boss.open('transaction', { id, gateway: 'bank' });
-  await boss.see(/anna has frozen the account.*Stolen card/);
-  await boss.prepare('Confirm withdrawal', { Reason });
-  await boss.see('Set by anna: “Stolen card”', boss.dialog.getByRole('region', { name: 'Notices' }));
-  boss.assertNoErrors(/status of 422/);
+  await anna.open('transaction', { id, gateway: 'bank' });
+  await anna.see(/anna has frozen the account.*Stolen card/);
+  await anna.prepare('Confirm withdrawal', { Reason });
+  await anna.see('Set by anna: “Stolen card”', anna.dialog.getByRole('region', { name: 'Notices' }));
+  anna.assertNoErrors(/status of 422/);
 });

@@ -15,7 +15,7 @@ export const CLOSABLE = [...DOUBTS, 'unmatched_win', 'underwagered', 'win_forfei
 /** @type {Record<string, {name: string, effect: string}>} */
 export const VERSIONS = {
   provider: { name: 'Provider’s version', effect: 'The play took place. Undoes staff’s voids, and releases what is held.' },
-  casino: { name: 'Casino’s version', effect: 'The play is void. Keeps staff’s voids, and voids what the provider has sent since.' },
+  casino: { name: 'Casino’s version', effect: 'The play is void. Keeps staff’s voids, and voids what came later.' },
   both: { name: 'Both versions', effect: 'The provider’s later entries are another game. Keeps staff’s voids, and releases what is held.' },
 };
 

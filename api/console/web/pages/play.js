@@ -22,7 +22,7 @@ import { card, facts, fold, money, notice, pageHeader } from '../ui/widgets.js';
 import { pendingApprovals } from './approvals.js';
 
 /** The refusals of a row that is no longer open. */
-const ENDED = ['already_resolved', 'idempotency_conflict', 'stale'];
+const ENDED = ['already_resolved', 'stale'];
 
 /** @typedef {{effects?: Effect[], refusal?: string, hasEnded?: boolean}} Outlook Empty if the reader may not ask. */
 
@@ -83,9 +83,9 @@ async function readPlay({ id, provider, player, seq }) {
 function versionCard(row, version, { effects = [], refusal }, next) {
   const { name, effect } = VERSIONS[version];
   return card(name, div('version',
-    h('p', 'muted', effect),
     effects.map(({ before, available, currency }) => div({ role: 'group', 'aria-label': `${name} leaves` },
       div('stat-name', 'Available afterwards'), div('stat-value', money(sum([before.available, available]), currency)))),
+    h('p', 'muted', effect),
     effects.length > 0 && h('p', {}, previewResult(effects, version !== 'casino')),
     fundsTables(effects),
     refusal ? notice('warn', refusal) : staffButton('disputes', `Take ${name.toLowerCase()}`, () => takeVersion(row, version, next))));
