@@ -143,9 +143,13 @@ test('a block during a break is shown as waiting', async () => {
   await anna.see('After the break or self-exclusion: blocked with no end', anna.card('Status and limit changes'));
 });
 
-test('a dialog names a waiting block, because the end of a break does not outdate the page', async () => {
+test('a dialog names a waiting block, because the end of a break does not outdate the page', async (t) => {
   await cluster.addPlayer('ida');
   await takeBreak('ida', TOMORROW);
+  // The page shows the break, but by the ledger's clock it is over.
+  const later = { ...await cluster.ok('auditor', 'GET', '/v1/cluster'), clock: '2999-01-01T00:00:00Z' };
+  await anna.page.route(/\/v1\/cluster(\?|$)/, (route) => route.fulfill({ json: later }));
+  t.after(() => anna.page.unrouteAll());
   for (const body of [{ status: 'blocked' }, { status: 'closed', keep_records: true }]) {
     await change('ida', body);
     for (const [values, verb] of [[SHORT_BLOCK, 'shortens'], [{ Status: 'active', Reason }, 'lifts']]) {

@@ -184,7 +184,7 @@ test('each held win says why it is held', async () => {
 
 /** How the fields are shown whose value is no text. */
 const WORDS = {
-  without_stake: 'Not taken again',
+  without_stake: 'Not taken again', version: 'Casino’s version', resolves: 'Listed as: Stake returned',
   missing_win: 'The missing win', if_seq: 'round has not changed', no_expiry: 'Until it is confirmed', resent: 'before a restore',
   not_paid: 'but it was not paid', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
@@ -207,6 +207,10 @@ async function waitingRequests(player) {
   await send('gateway', 'withdrawals/to-return/confirm', {});
   await send('provider', 'bets', money('stake', player, '3', { round: 'stuck' }));
   await send('platform', 'bonuses', money('old-bonus', player, '20', { wagering: 5, expires_s: days, on_withdrawal: 'keep' }));
+  for (const id of ['voided', 'returned']) await send('provider', 'bets', money(id, player, '2', { round: id }));
+  await send('platform', 'transactions/voided/void', playing);
+  const [late] = await Promise.all(['voided', 'returned'].map((bet) => send('provider', 'wins', money(`${bet}-win`, player, '6', { bet, round: bet }))));
+  const doubt = await send('provider', 'rollbacks', money('doubt', player, undefined, { original: 'returned' }));
   await site.addPlayer('fresh', 's2', '1');
   await send('gateway', 'deposits', money('first-in', 'fresh', '10', { gateway }));
   await send('operator', 'game-weights', { id: 'slots', default: 100 });
@@ -224,6 +228,8 @@ async function waitingRequests(player) {
     ['reverseRefund', 'refunds/old-refund/reverse', paying, 'old-refund'],
     ['createCorrection', 'corrections', money('fix', player, '14.25', { category: 'goodwill', ...why }), 'Credit: 14.25'],
     ['createCorrection', 'corrections', { id: 'take', player, currency: 'EUR', amount: '-1', reason: Reason }, 'Debit: 1.00 EUR'],
+    ['createCorrection', 'corrections', money('from-row', player, '2.25', { resolves: doubt.seq, resolves_id: 'doubt', reason: Reason })],
+    ['resolveException', `exceptions/${late.seq}/resolve`, { id: late.id, player, version: 'casino', ...why }],
     ['releaseWin', `wins/${player}-win/release`, { ...playing, missing_win: true, without_stake: true, ...await seen('r') }, `${player}-win`],
     ['voidTransaction', 'transactions/stake/void', { ...playing, ...await seen('stuck') }, 'Transaction: stake'],
     ['voidRound', 'rounds/stuck/void', { id: 'end', ...playing, ...await seen('stuck') }, 'Round: stuck'],

@@ -212,7 +212,7 @@ export const QUEUES = [
   {
     name: 'voided-plays',
     title: 'Voided plays',
-    summary: 'The provider has gone on after a void by staff',
+    summary: 'Continued by the provider',
     rows: (rows) => withClosing(rows).then(withNames),
     columns: playColumns,
   },
@@ -249,7 +249,7 @@ export const QUEUES = [
   {
     name: 'payments-to-check',
     title: 'Payments to check',
-    summary: 'Perhaps paid twice, left unpaid, or paid despite a lock',
+    summary: 'Perhaps paid wrongly, or left unpaid',
     rows: (rows) => withClosing(rows).then(withNames),
     columns: openRowColumns,
   },
