@@ -146,7 +146,7 @@ const CASES = {
     notices: [['by_hand', 'ben has already booked a credit correction of 490.00 EUR.']], stopped: 590, after: 1090,
   },
   'the approval of a correction, after a freeze': {
-    work: approving(freeze), notices: [['restricted', 'The player is frozen.']], stopped: 100, after: 600,
+    work: approving(freeze), notices: [['restricted', 'The player is frozen. office has frozen the account.']], stopped: 100, after: 600,
   },
   'the approval of a release, after a freeze': {
     async work(player) {
@@ -155,7 +155,7 @@ const CASES = {
       await freeze(player);
       return WORK.approve(approval);
     },
-    notices: [['restricted', 'The player is frozen.']], stopped: 100, after: 2100,
+    notices: [['restricted', 'The player is frozen. office has frozen the account.']], stopped: 100, after: 2100,
   },
   'the approval of a correction, after the win of an older bet': {
     work: (player) => bet(player).then(() => approving(() => win(player, '505'))(player)),
@@ -195,7 +195,7 @@ const CASES = {
   },
   'a missing win that equals a correction from before its late bet': {
     work: given((player) => send('ben', 'corrections', correction(player, '30')).then(() => bet(player)), (player) => WORK.settle(player, 'r', '30')),
-    notices: [['by_hand', 'ben has already booked a credit correction of 30.00 EUR.']], stopped: 120, after: 150,
+    notices: [['same_amount', 'ben has already booked a credit correction of 30.00 EUR.']], stopped: 120, after: 150,
   },
   'the cancellation of a debtor’s withdrawal': {
     async work(player) {

@@ -130,10 +130,11 @@ test('refunds, chargebacks and their reversals', async () => {
 test('releasing and voiding a held win', async () => {
   await cluster.addPlayer('ed', '10');
   await play('bets', 'ed', '10');
-  await voidWin((await play('wins', 'ed', '80')).id);
+  await play('wins', 'ed', '80');
+  await send('platform', 'corrections', { id: 'ed-back', player: 'ed', currency: 'EUR', amount: '-80', reason: 'Collusion' });
   const { id } = await play('wins', 'ed', '2000');
   await compare([inQueue('held-wins', id, 'Release'), ofWin(id, 'Release win')], { Reason },
-    /^This makes 2,000.00 EUR of held money available to the player.\n.*a void of 80.00 EUR.*Collusion/);
+    /^This makes 2,000.00 EUR of held money available to the player.\n.*a debit correction of 80.00 EUR.*Collusion/);
   await compare([inQueue('held-wins', id, 'Void'), ofWin(id, 'Void win')], { Reason },
     /^This takes 2,000.00 EUR from the player \(2,000.00 less held\).$/);
 });
