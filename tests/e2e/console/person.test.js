@@ -44,8 +44,8 @@ test('support links two accounts and begins a break, and compliance unlinks them
   assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 24);
   await anna.perform('Take a break', { Length: '7 days', Reason });
   assert.equal(Math.round((Date.parse((await read('nora')).until) - Date.now()) / 3_600_000), 168);
-  await (await anna.prepare('Take a break', { Length: '48 hours', Reason })).click();
-  await anna.see('Choose a longer break', anna.dialog);
+  await anna.prepare('Take a break', { Length: '48 hours', Reason });
+  await anna.see('Nobody can end or shorten a break', anna.dialog);
   await assert.rejects(home.ok('gateway', 'POST', '/v1/deposits', { id: 'in', gateway: 'bank', player: 'nora', currency: 'EUR', amount: '5' }), /self_excluded/);
   await anna.open('player', { id: 'nora' });
   await anna.see('Break or self-exclusion', anna.card('History'));

@@ -148,7 +148,7 @@ function moneyTickets(cluster, cards, studio, junior) {
       async setUp(player) {
         await bet(player);
         await play('wins', player, '80', { bet: player });
-        await play('rollbacks', player, undefined, { original: player });
+        await send('provider', 'rollbacks', { id: unique('t'), player, currency: 'EUR', original: player });
       },
       page: (player) => ['exceptions', { player }],
     },
