@@ -57,6 +57,7 @@ struct voiding {
     uint64_t play;       /* 0 before the first void */
     bool is_whole;       /* the operation voids a whole round or play */
     bool round_was_over; /* the round had its result before the void */
+    uint64_t before_seq; /* the last record before the void */
 };
 
 /* After the void of entry `seq`. */

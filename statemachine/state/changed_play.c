@@ -170,7 +170,8 @@ static bool is_later(const struct play_member *m)
 }
 
 /* Counts the member, and returns what the provider's version adds for it. */
-static int64_t count_member(const struct play_member *m, struct versions *v)
+static int64_t count_member(const struct changed_play *play, const struct play_member *m,
+                            struct versions *v)
 {
     const struct entry_ref *e = &m->entry;
     const int64_t minor = e->record.requested_minor;
@@ -178,6 +179,7 @@ static int64_t count_member(const struct play_member *m, struct versions *v)
     if (m->is_voided && !entry_void_is_followed(e) &&
         (minor > 0 || e->record.type == COMMAND_BET)) {
         v->n_voided++;
+        v->has_kept_void |= e->transaction.rolled_by <= play->decided_seq;
         v->has_voided_credit |= entry_credits(e);
         v->has_voided_stake |= e->record.type == COMMAND_BET && minor > 0;
         return entry_credits(e) ? minor : -minor;
@@ -207,7 +209,7 @@ int changed_play_is_disputed(const struct state *s, const struct changed_play *p
         return 1;
     }
     while ((rc = changed_play_next(s, play, &seq, &m, fault)) == 1) {
-        count_member(&m, &v);
+        count_member(play, &m, &v);
         if (v.n_voided + v.n_held > 0 || may_be_rebooked(play, &m)) {
             break;
         }
@@ -224,7 +226,7 @@ static int sum_versions(const struct state *s, const struct changed_play *play,
 
     *v = (struct versions){0};
     while ((rc = changed_play_next(s, play, &seq, &m, fault)) == 1) {
-        const int64_t added_minor = count_member(&m, v);
+        const int64_t added_minor = count_member(play, &m, v);
 
         v->difference_minor += slice_equal(m.entry.record.currency, currency) ? added_minor : 0;
         newest_seq = is_later(&m) ? MAX(newest_seq, m.entry.record.seq) : newest_seq;

@@ -29,6 +29,7 @@ struct versions {
     uint64_t open_seq;         /* the newest later entry, if staff have something to decide */
     unsigned n_voided, n_held; /* without the voids that the provider has followed */
     bool has_voided_credit, has_voided_stake;
+    bool has_kept_void; /* one has outlasted a decision */
 };
 
 static inline bool entry_credits(const struct entry_ref *e)

@@ -5,6 +5,8 @@
  * already_resolved. The row of a changed play is closed only by one of its versions (decide.c). */
 #include "statemachine/features/voids/voids.h"
 
+#include <stdio.h>
+
 /* Whether the entry with the command's seq has the command's id and player. */
 static bool find_row(const struct state *s, const struct command *c, struct entry_ref *row)
 {
@@ -69,7 +71,7 @@ static bool begin(struct money *m, struct state *s, const struct command *c, str
     return money_begin_derived(m, d);
 }
 
-void rules_resolve(struct state *s, const struct command *c, struct decision *d)
+static void resolve(struct state *s, const struct command *c, struct decision *d)
 {
     const bool has_version = c->category.len > 0;
     struct money m;
@@ -90,4 +92,16 @@ void rules_resolve(struct state *s, const struct command *c, struct decision *d)
         state_put_resolved(s, m.original.record.seq, money_seq(&m));
     }
     money_book(&m, VERDICT_APPLIED, d);
+}
+
+void rules_resolve(struct state *s, const struct command *c, struct decision *d)
+{
+    char stem[sizeof "dismiss-" + ID_MAX];
+    struct command named = *c;
+
+    if (c->category.len == 0) {
+        snprintf(stem, sizeof stem, "dismiss-%.*s", (int)c->original.len, c->original.base);
+        named.id = slice_of(stem);
+    }
+    resolve(s, &named, d);
 }

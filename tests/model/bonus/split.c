@@ -430,6 +430,15 @@ static const struct record *awaited_bet(struct model *m, const struct record *wi
     const uint64_t late_seq = m->call.late_bet_seq;
     const struct record *bet = late_seq != 0 ? &m->records[late_seq - 1] : model_bet_of(m, win);
 
+    for (const struct record *r = m->records + win->seq;
+         m->level_11 && win->bet.len == 0 && bet == NULL && r < m->records + m->seq; r++) {
+        if (r->type == COMMAND_BET && slice_equal(r->principal, win->principal) &&
+            slice_equal(r->player, win->player) && slice_equal(r->round, win->round) &&
+            slice_equal(r->currency, win->currency) && model_stands(m, r)) {
+            bet = r;
+        }
+    }
+
     return m->call.type != COMMAND_RESOLVE && note->cause == HOLD_CAUSE_BET_UNKNOWN &&
                    win->win_kind != WIN_PROMO && note->settle_seq == 0 && !note->basis.is_spin &&
                    bet != NULL && bet->amount_minor > 0 &&

@@ -151,7 +151,7 @@ static struct m_transaction *counterpart(struct model *m, const struct command *
                                   : model_transaction(m, c->gateway, c->player, c->id);
     const struct record *r = t != NULL && t->seq != 0 ? &m->records[t->seq - 1] : NULL;
     const bool shares_rejection =
-        m->level_11 && c->type == COMMAND_DEPOSIT && m->call.type != COMMAND_PAYMENT;
+        r != NULL && record_is(r, "unpaid") && m->call.type != COMMAND_PAYMENT;
 
     if (model_principal(m, c->gateway)->role != ROLE_GATEWAY || !matches(m, c, r) ||
         !is_players(c, r) || r->type != c->type || t->is_paired ||

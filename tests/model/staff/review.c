@@ -113,7 +113,8 @@ static void void_with_adjustments(struct model *m, const struct command *c, uint
                                   struct outcome *o)
 {
     const struct outcome blank = {.at_ms = m->clock_ms};
-    struct m_voiding voiding = {.was_over = model_round_is_over(m, &m->records[seq - 1])};
+    struct m_voiding voiding = {.was_over = model_round_is_over(m, &m->records[seq - 1]),
+                                .seq_before = m->seq};
     uint64_t seqs[ITEMS_MAX];
     unsigned n = 0;
     struct command unguarded;
@@ -314,7 +315,8 @@ static bool is_fee_of_win(struct model *m, struct round_void *v, const struct re
 
 static void void_as_step(struct model *m, struct round_void *v, const struct record *r)
 {
-    struct m_voiding voiding = {m->call.play, true, m->level_11 && model_round_is_over(m, r)};
+    struct m_voiding voiding = {m->call.play, true, m->level_11 && model_round_is_over(m, r),
+                                m->seq};
     const bool joins = joins_play(m, r);
     const uint64_t seq = r->seq;
 

@@ -73,7 +73,7 @@ static bool lacks_stake(struct model *m, const struct record *win)
     return win->type == COMMAND_WIN && win->round.len > 0 && win->win_kind != WIN_PROMO &&
            (cause == HOLD_CAUSE_STAKE_RETURNED || cause == HOLD_CAUSE_BET_REJECTED ||
             (model_round(m, win->principal, win->player, win->round)->bets == 0 &&
-             model_lost_stake(m, &names, 0) != NULL));
+             (cause == HOLD_CAUSE_BET_UNKNOWN || model_lost_stake(m, &names, 0) != NULL)));
 }
 
 enum verdict model_before_release(struct model *m, const struct command *c, uint64_t seq,
@@ -85,7 +85,7 @@ enum verdict model_before_release(struct model *m, const struct command *c, uint
     const struct m_versions v = model_versions(m, play);
     const bool undoes = !c->without_stake && m->records[seq - 1].win_kind != WIN_PROMO;
 
-    if (undoes && v.has_voided_credit) {
+    if (undoes && (v.has_voided_credit || v.has_kept_void)) {
         return VERDICT_WHICH_VERSION;
     }
     const enum verdict verdict = undoes ? undo_voids(m, c, play) : VERDICT_APPLIED;
@@ -146,8 +146,16 @@ static enum verdict void_later(struct model *m, const struct command *c,
             seqs[at] = r->seq;
         }
     }
-    const enum verdict verdict = model_void_entries(m, c, seqs, n);
+    enum verdict verdict = model_void_entries(m, c, seqs, n);
 
+    for (size_t i = 0; i < n && verdict == VERDICT_APPLIED; i++) {
+        const struct record *r = &m->records[seqs[i] - 1];
+
+        if (r->type == COMMAND_BET && transaction_of(m, r)->rolled_by > seq_before &&
+            model_has_won(m, r)) {
+            verdict = VERDICT_BET_HAS_RESULT;
+        }
+    }
     mark_decided(m, play, seq_before);
     return verdict;
 }

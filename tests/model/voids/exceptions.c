@@ -1,4 +1,6 @@
 /* The rows of the exceptions report, each of which staff close once. */
+#include <stdio.h>
+
 #include "tests/model/money/rules.h"
 #include "tests/model/settle/rules.h"
 #include "tests/model/staff/rules.h"
@@ -174,8 +176,11 @@ void model_resolve(struct model *m, const struct command *c, struct outcome *o)
         return;
     }
     struct record named = *row; /* the decision's id is made of the row's seq */
+    char stem[sizeof "dismiss-" + ID_MAX];
 
-    named.id = c->original;
+    snprintf(stem, sizeof stem, "%s%.*s", c->category.len == 0 ? "dismiss-" : "",
+             (int)c->original.len, c->original.base);
+    named.id = slice_of(stem);
     struct deed d = model_follow_up(c, &named, model_end(m, &named, "resolve"), &full);
 
     if (d.own->seq != 0 && slice_equal(m->records[d.own->seq - 1].category, c->category)) {

@@ -132,6 +132,7 @@ struct m_versions model_versions(struct model *m, const struct m_changed_play *p
 
         if (model_void_is_open(m, r) && (r->amount_minor > 0 || r->type == COMMAND_BET)) {
             v.voided++;
+            v.has_kept_void |= reversed_by <= play->decided_seq;
             v.has_voided_credit |= credits;
             v.has_voided_stake |= r->type == COMMAND_BET && r->amount_minor > 0;
         } else if (model_is_voided(m, r) && credits && r->amount_minor > 0) {
@@ -406,6 +407,10 @@ void model_join_void(struct model *m, uint64_t seq, struct m_voiding *voiding)
     play = play != NULL ? play : voiding->play;
     if (play == NULL && !is_finished) {
         play = model_play_of_round(m, r->principal, r->player, name);
+    }
+    if (play != NULL && if_disputed(m, play) == NULL) {
+        model_touch(m, &play->decided_seq, sizeof play->decided_seq);
+        play->decided_seq = voiding->seq_before;
     }
     play = play != NULL ? play : new_play(m);
     set_result(m, play, play->has_result || voiding->was_over || is_finished);

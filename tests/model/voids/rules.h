@@ -12,8 +12,9 @@ const struct record *model_member(struct model *m, const struct m_changed_play *
 struct m_versions {
     unsigned voided, held; /* without the voids that the provider has followed */
     bool has_voided_credit, has_voided_stake;
-    bool is_disputed;  /* the provider's next entry continues the play */
-    uint64_t open_seq; /* the entry that the exceptions report lists, or 0 */
+    bool has_kept_void; /* staff have decided the play since */
+    bool is_disputed;   /* the provider's next entry continues the play */
+    uint64_t open_seq;  /* the entry that the exceptions report lists, or 0 */
 };
 struct m_versions model_versions(struct model *m, const struct m_changed_play *play);
 /* Whether staff have voided the entry, and its provider has not rolled it back too. */
@@ -39,6 +40,7 @@ struct m_voiding {
     struct m_changed_play *play;
     bool is_whole; /* of a round, or of all later entries */
     bool was_over; /* before the void, the entry's round had its result */
+    uint64_t seq_before;
 };
 bool model_round_is_over(struct model *m, const struct record *member);
 void model_join_void(struct model *m, uint64_t seq, struct m_voiding *voiding);
