@@ -286,8 +286,8 @@ test('the queue of payouts shows a lock or a freeze before anyone pays', async (
   // A self-excluded player is owed the payout, so nothing may tell staff to keep it.
   await cluster.ok('platform', 'PATCH', '/v1/players/checked', { status: 'self_excluded', reason: 'Ticket 10' });
   await tab.open('attention', { queue: 'withdrawals' });
-  await tab.see('The player is self-excluded');
-  assert.doesNotMatch(await tab.main.innerText(), /do not pay/i);
+  await tab.main.getByRole('link', { name: 'checked', exact: true }).first().waitFor();
+  assert.doesNotMatch(await tab.main.innerText(), /self-excluded|do not pay/i);
 });
 
 test('month end counts unallocated payments and approvals, and names an unknown segment', async (t) => {
