@@ -347,12 +347,17 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }
 
-/* Reports list a win or deposit that is rejected for good. A play, and staff, leave the id free. */
+/* Reports list a win, a deposit or a gateway's refund that is rejected for good. A play, and staff,
+ * leave the id free. */
 static bool is_unpaid(const struct model *m, const struct deed *d, enum verdict verdict)
 {
-    return (d->c->type == COMMAND_DEPOSIT ? m->level_11 && !m->call.staff
-                                          : m->level_10 && d->c->type == COMMAND_WIN) &&
-           d->asked > 0 && verdict != VERDICT_APPLIED && verdict != VERDICT_ROLLED_BACK &&
+    const struct command *c = d->c;
+    const bool is_reported = c->type == COMMAND_DEPOSIT ||
+                             (c->type == COMMAND_REFUND && slice_equal(c->principal, c->gateway));
+
+    return (is_reported ? m->level_11 && !m->call.staff
+                        : m->level_10 && c->type == COMMAND_WIN && d->asked > 0) &&
+           verdict != VERDICT_APPLIED && verdict != VERDICT_ROLLED_BACK &&
            m->call.type != COMMAND_PLAY;
 }
 

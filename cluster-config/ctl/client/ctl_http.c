@@ -51,7 +51,11 @@ static bool attempts(struct ctl *ctl, const struct ctl_request *request, struct 
 static void name_options(const struct ctl_reply *reply)
 {
     if (ctl_is_problem(reply, "choice_required")) {
-        ctl_fail(CTL_OK, "repeat the release with --missing-win or --another-win");
+        ctl_fail(CTL_OK, "%s",
+                 strstr(ctl_text(reply->body, "detail"), "missing_win") != NULL
+                     ? "repeat the release with --missing-win or --another-win"
+                     : "`report exceptions --kind after_void` has the play's row; decide it with "
+                       "`exception resolve SEQ VERSION`");
     } else if (ctl_is_problem(reply, "already_settled") &&
                strstr(ctl_text(reply->body, "detail"), "total_win") != NULL) {
         ctl_fail(CTL_OK, "`round show` has what is won; --total-win states the whole win");

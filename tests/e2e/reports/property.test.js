@@ -23,7 +23,7 @@ const LATER_TIMES = [
 ];
 
 // The naive reports lack the rules by which levels 10 and 11 list these.
-const OF_LATER_LEVELS = ['rejected_win', 'win_without_stake', 'rollback_after_win', 'after_void', 'rejected_deposit'];
+const OF_LATER_LEVELS = ['rejected_win', 'win_without_stake', 'rollback_after_win', 'after_void', 'rejected_deposit', 'rejected_refund'];
 
 async function comparePlay(t, level9, zones) {
   const ignored = level9 ? [] : OF_LATER_LEVELS;

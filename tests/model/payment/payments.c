@@ -150,8 +150,8 @@ static struct m_transaction *counterpart(struct model *m, const struct command *
                                   ? find_payment(m, c, c->id, true, true)
                                   : model_transaction(m, c->gateway, c->player, c->id);
     const struct record *r = t != NULL && t->seq != 0 ? &m->records[t->seq - 1] : NULL;
-    const bool shares_rejection =
-        r != NULL && record_is(r, "unpaid") && m->call.type != COMMAND_PAYMENT;
+    const bool shares_rejection = r != NULL && r->type == COMMAND_DEPOSIT &&
+                                  record_is(r, "unpaid") && m->call.type != COMMAND_PAYMENT;
 
     if (model_principal(m, c->gateway)->role != ROLE_GATEWAY || !matches(m, c, r) ||
         !is_players(c, r) || r->type != c->type || t->is_paired ||

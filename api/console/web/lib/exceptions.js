@@ -7,7 +7,7 @@ import { href } from './router.js';
 
 /** A correction or a dismissal closes these. The queue Payments to check has them. */
 export const DOUBTS = ['win_with_settle', 'win_after_final', 'rollback_after_win', 'win_without_stake', 'rejected_win',
-  'withdrawal_in_doubt', 'withdrawal_forced', 'rejected_chargeback', 'rejected_deposit'];
+  'withdrawal_in_doubt', 'withdrawal_forced', 'rejected_chargeback', 'rejected_deposit', 'rejected_refund'];
 
 /** The same closes these too. They follow from a bonus's terms, so no queue has them. */
 export const CLOSABLE = [...DOUBTS, 'unmatched_win', 'underwagered', 'win_forfeited'];
@@ -30,7 +30,7 @@ export const closesRows = async (shard) => (await readCluster(shard)).feature_le
  * @param {string[]} kinds
  */
 export const knownKinds = async (kinds) =>
-  (await closesRows() ? kinds : kinds.filter((kind) => !['after_void', 'rejected_deposit'].includes(kind)));
+  (await closesRows() ? kinds : kinds.filter((kind) => !['after_void', 'rejected_deposit', 'rejected_refund'].includes(kind)));
 
 /**
  * The player's rows that wait for staff, oldest first.

@@ -17,7 +17,7 @@ const TEXTS = new Map(Object.entries({
   already_resolved: 'This has been settled already, so nothing was booked. The player’s history shows how.',
   already_settled: 'The provider has already paid a win for this. To return the stake, void that win first, or the whole round.',
   bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
-  choice_required: 'Staff have paid a missing win or voided a win of this play in the meantime. Open the release again.',
+  choice_required: 'Staff have paid a missing win, voided a win or decided this play in the meantime. Open the release again.',
   cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
   currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',
   exceeds_deposit: 'That is more than is left of the deposit.',

@@ -18,6 +18,7 @@ const LABELS = new Map(Object.entries({
   payout_thirdparty: 'Payout failed',
   rejected_chargeback: 'Chargeback that was not booked',
   rejected_deposit: 'Deposit paid, but rejected',
+  rejected_refund: 'Refund paid, but rejected',
   rejected_win: 'Win rejected for good',
   resolve: 'Decision on an exception',
   rollback_after_win: 'Stake returned, but its win stands',

@@ -54,6 +54,7 @@ export const exceptionsPage = ({ player }) => [
 const DOUBTS = {
   after_void: 'The provider has gone on with this play after staff voided a part of it.',
   rejected_chargeback: 'The gateway has reported this chargeback, and it was not booked. Compare it with the gateway’s records.',
+  rejected_refund: 'The gateway has reported this refund, and nothing was taken from the player.',
   rejected_deposit: 'The gateway has reported this deposit, and the money is in no account. ' +
     'Look in the gateway’s records whether the payer has got it back.',
   rejected_win: 'Look in the provider’s game log whether it shows this win.',

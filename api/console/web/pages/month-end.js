@@ -37,7 +37,8 @@ const ITEMS_TO_CHECK = [['win_with_settle', 'Wins kept beside a missing win'],
   ['win_without_stake', 'Wins paid without their stake'], ['rejected_win', 'Wins rejected for good'],
   ['withdrawal_in_doubt', 'Withdrawals given back, but perhaps paid out'],
   ['withdrawal_forced', 'Payouts despite a lock or an ended hold'],
-  ['rejected_chargeback', 'Chargebacks that were not booked'], ['rejected_deposit', 'Deposits paid, but rejected']];
+  ['rejected_chargeback', 'Chargebacks that were not booked'], ['rejected_deposit', 'Deposits paid, but rejected'],
+  ['rejected_refund', 'Refunds paid, but rejected']];
 
 /** A title, a report and its grouping. */
 const DOWNLOADS = [

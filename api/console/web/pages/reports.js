@@ -65,7 +65,7 @@ const REPORTS = [
 const EXCEPTIONS = ['stuck_round', 'unmatched_settle', 'held_win', 'after_void', 'tombstone', 'shortfall', 'debt', 'correction',
   'expired_hold', 'unmatched_win', 'underwagered', 'win_after_final', 'win_forfeited', 'win_with_settle',
   'rollback_after_win', 'win_without_stake', 'rejected_win', 'withdrawal_forced', 'withdrawal_in_doubt', 'rejected_chargeback',
-  'rejected_deposit'];
+  'rejected_deposit', 'rejected_refund'];
 
 /** @typedef {typeof REPORTS[number]} Definition */
 

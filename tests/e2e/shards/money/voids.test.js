@@ -82,6 +82,36 @@ test('a voided win that is rolled back and booked anew is held, until an approve
   assert.equal(outcome(await resolve('anna', row, { version: 'casino' })), 'idempotency_conflict');
 });
 
+for (const round of ['r', undefined]) {
+  test(`a void since the row stops the provider's version, ${round ? 'in' : 'without'} a round`, async () => {
+    const player = await newPlayer('100');
+    const { id: bet } = await play('bets', player, '10', { round });
+    const [big, small] = [await play('wins', player, '5000', { bet, round }), await play('wins', player, '1', { bet, round })];
+    await voidEntry(player, small.id);
+    await play('wins', player, '200', { bet, round });
+    const [row] = await rowsOf(player, 'after_void');
+    await voidEntry(player, big.id);
+    const { body } = await resolve('anna', row, { version: 'provider' });
+    assert.deepEqual(body.notices?.map(({ code, id }) => [code, id]), [['by_hand', `${big.id}:void`]]);
+    const { stderr } = await home.ctl('exception', 'resolve', `${row.seq}`, '--id', row.id, '--player', player, '--reason', reason);
+    assert.match(stderr, /decide it with `exception resolve SEQ VERSION`/);
+    assert.equal(outcome(await resolve('platform', row, { version: 'casino' })), 200);
+    assert.deepEqual(await cashAndDebt(player), [90, 0]);
+  });
+}
+
+test('the refund of a rejected deposit that staff have credited is listed', async () => {
+  const player = await newPlayer();
+  const deposit = await rejectedDeposit(player);
+  const close = (row, amount) => send('platform', 'corrections', { ...correction(player, amount), resolves: row.seq, resolves_id: row.id });
+  await close(deposit, '700');
+  assert.equal(outcome(await post('gateway', 'refunds', { ...payment(player, '700'), original: deposit.id })), 'invalid_deposit');
+  const [refund] = await rowsOf(player, 'rejected_refund');
+  assert.equal(Number(refund.amount), 700);
+  await close(refund, '-700');
+  assert.deepEqual([await cashAndDebt(player), await rowsOf(player, 'rejected_refund')], [[0, 0], []]);
+});
+
 onEachShard('two people who obey one row correct it once', { cash: '100' }, async (player) => {
   const row = await rejectedDeposit(player);
   const stopped = await post('anna', 'corrections', correction(player, '700'));
