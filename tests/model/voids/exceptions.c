@@ -195,6 +195,7 @@ void model_resolve(struct model *m, const struct command *c, struct outcome *o)
     o->verdict = c->category.len > 0 ? model_take_version(m, c, row->seq) : check_open(m, c, row);
     if (o->verdict == VERDICT_APPLIED) {
         full.gateway = slice_of("");
+        full.original = c->original;
         full.category = c->category;
         d.asked = c->category.len > 0 ? 0 : d.asked;
         model_write_down(m, &d, VERDICT_APPLIED, o);
