@@ -37,10 +37,13 @@ static int get_number(const struct state *s, struct slice key, uint64_t *number,
     struct slice value;
     const int rc = layers_get(&s->layers, TABLE_REFERENCE, key, &value, fault);
 
+    *number = 0;
     if (rc == 1 && value.len != sizeof *number) {
         return state_damaged(fault, "link of", slice_of("a changed play"));
     }
-    *number = rc == 1 ? load_le64((const uint8_t *)value.base) : 0;
+    if (rc == 1) {
+        *number = load_le64((const uint8_t *)value.base);
+    }
     return rc;
 }
 
