@@ -423,21 +423,30 @@ void model_split_win(struct model *m, struct deed *d)
     d->bonus.from_debt = due - smaller(due, cash);
 }
 
+/* Level 11: the first standing bet that has followed the win in its round; or NULL. */
+static const struct record *next_bet_of_round(struct model *m, const struct record *win)
+{
+    const struct record *bet = NULL;
+
+    for (const struct record *r = newest_of(m, win->player);
+         m->level_11 && r != NULL && r->seq > win->seq; r = older_than(m, r)) {
+        if (r->type == COMMAND_BET && slice_equal(r->principal, win->principal) &&
+            slice_equal(r->round, win->round) && slice_equal(r->currency, win->currency) &&
+            model_stands(m, r)) {
+            bet = r;
+        }
+    }
+    return bet;
+}
+
 /* The bet by which a win is split that was held until that bet came; or NULL. */
 static const struct record *awaited_bet(struct model *m, const struct record *win)
 {
     const struct m_note *note = note_of(m, win);
     const uint64_t late_seq = m->call.late_bet_seq;
-    const struct record *bet = late_seq != 0 ? &m->records[late_seq - 1] : model_bet_of(m, win);
-
-    for (const struct record *r = m->records + win->seq;
-         m->level_11 && win->bet.len == 0 && bet == NULL && r < m->records + m->seq; r++) {
-        if (r->type == COMMAND_BET && slice_equal(r->principal, win->principal) &&
-            slice_equal(r->player, win->player) && slice_equal(r->round, win->round) &&
-            slice_equal(r->currency, win->currency) && model_stands(m, r)) {
-            bet = r;
-        }
-    }
+    const struct record *bet = late_seq != 0      ? &m->records[late_seq - 1]
+                               : win->bet.len > 0 ? model_bet_of(m, win)
+                                                  : next_bet_of_round(m, win);
 
     return m->call.type != COMMAND_RESOLVE && note->cause == HOLD_CAUSE_BET_UNKNOWN &&
                    win->win_kind != WIN_PROMO && note->settle_seq == 0 && !note->basis.is_spin &&
