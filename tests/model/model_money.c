@@ -347,13 +347,15 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->lost_minor = (int64_t)(unheld_before - unheld(m, d));
 }
 
-/* Reports list a win, a deposit or a gateway's refund that is rejected for good. A play, and staff,
- * leave the id free. */
-static bool is_unpaid(const struct model *m, const struct deed *d, enum verdict verdict)
+/* Reports list a win, a deposit or a gateway's refund that is rejected for good. A play, staff,
+ * and a refund of a dialect or under shared ids leave the id free. */
+static bool is_unpaid(struct model *m, const struct deed *d, enum verdict verdict)
 {
     const struct command *c = d->c;
-    const bool is_reported = c->type == COMMAND_DEPOSIT ||
-                             (c->type == COMMAND_REFUND && slice_equal(c->principal, c->gateway));
+    const bool is_reported =
+        c->type == COMMAND_DEPOSIT ||
+        (c->type == COMMAND_REFUND && slice_equal(c->principal, c->gateway) &&
+         m->call.type != COMMAND_PAYMENT && !model_principal(m, c->gateway)->policy.shared_ids);
 
     return (is_reported ? m->level_11 && !m->call.staff
                         : m->level_10 && c->type == COMMAND_WIN && d->asked > 0) &&
