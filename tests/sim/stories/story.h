@@ -64,8 +64,8 @@ struct story {
     bool has_legs, closed; /* a round: it opened at level 3 or later; a play has closed it */
     bool has_void;         /* a round: staff have voided its first bet at level 10 */
     bool lost_stake;       /* a round: a bet was rejected or reversed at level 10 */
+    bool was_voided;       /* a round: it has had its void, which a release may have undone */
     unsigned n_placed, second_play; /* a round: the place of the bet that began that play, or 0 */
-    bool was_voided; /* a round: it has had its void, which a release may have undone */
     struct story_play plays[STORY_PLAYS]; /* a round, from level 11; [0] stays empty */
     unsigned n_plays, play, clock;        /* `play` is the one that new entries may continue */
     unsigned leg_level;                   /* a round: at which its last leg began */

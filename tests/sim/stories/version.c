@@ -32,9 +32,11 @@ static void write_message(const struct story *s, unsigned message, struct comman
         c->provider = slice_of(SIM_DIALECT_PROVIDER);
         c->original = slice_of(s->ids[BET]);
     } else {
+        const struct slice win = slice_of(s->ids[WIN]);
+
         c->original = slice_of(s->row_seq);
         c->category = slice_of(versions[message % VERSIONS]);
-        bytes_append(payload, s->ids[WIN], strlen(s->ids[WIN]));
+        bytes_append(payload, win.base, win.len);
     }
 }
 
