@@ -232,7 +232,7 @@ static bool play_has_paid(struct model *m, const struct record *bet)
     const uint64_t since = model_round(m, bet->principal, bet->player, bet->round)->leg_since;
     bool has_result = false;
 
-    for (uint64_t seq = bet->seq < since ? bet->seq : since + (since == 0); seq <= m->seq; seq++) {
+    for (uint64_t seq = bet->seq < since || since == 0 ? bet->seq : since; seq <= m->seq; seq++) {
         const struct record *r = &m->records[seq - 1];
 
         if (r->type == COMMAND_BET && r->verdict == VERDICT_APPLIED && has_result &&
