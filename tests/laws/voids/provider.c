@@ -248,8 +248,7 @@ static void begin_play(struct provider *p)
     if (play > 0 && p->reuses_rounds && !p->plays[play - 1].is_over) {
         end_play(p, play - 1);
     }
-    p->plays[play].round =
-        expand(p->trial, p->has_rounds ? "r%u" : "", p->reuses_rounds ? 0 : play);
+    p->plays[play].round = expand(p->trial, "r%u", p->reuses_rounds ? 0 : play);
     stake(p, play, true);
 }
 

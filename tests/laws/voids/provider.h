@@ -20,7 +20,7 @@ struct booking {
 };
 
 struct real_play {
-    struct text round; /* empty if it has none */
+    struct text round; /* unused without has_rounds */
     bool is_over;
     unsigned closed_line; /* of a close that has reported its loss, or 0 */
 };
