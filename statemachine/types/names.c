@@ -1,5 +1,5 @@
 /* The names of what commands hold, both ways. */
-#include "statemachine/types/command.h"
+#include "statemachine/types/command_spec.h"
 
 static const char *const win_kinds[] = {"win", "jackpot", "promo", "freespin"};
 static const char *const roles[] = {"none",     "provider", "gateway",
@@ -180,4 +180,22 @@ int limit_period_parse(struct slice text, enum limit_period *period)
     }
     *period = (enum limit_period)place;
     return 0;
+}
+
+const char *command_type_name(enum command_type type)
+{
+    const struct command_spec *spec = command_spec(type);
+
+    return spec == NULL ? "unknown" : spec->name;
+}
+
+int command_type_parse(struct slice text, enum command_type *type)
+{
+    for (unsigned i = 0; i <= UINT8_MAX; i++) {
+        if (command_spec(i) != NULL && slice_is(text, command_spec(i)->name)) {
+            *type = i;
+            return 0;
+        }
+    }
+    return -1;
 }

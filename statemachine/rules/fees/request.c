@@ -57,6 +57,7 @@ static void add_item(const struct state *s, const struct entry_ref *item,
     request->last_seq = adjusts ? request->last_seq : r->seq;
     request->has_voided_fee |= is_fee && !stands;
     request->has_standing_fee |= is_fee && stands;
+    request->has_held |= r->held;
     request->has_rollback |= !stands && !stake_is_void(s, item->transaction.rolled_by);
 }
 

@@ -19,6 +19,7 @@ struct request_entries {
     struct request_seqs voided;      /* the other adjustments, which only staff can reverse */
     uint64_t last_seq;               /* of its bets and wins, or 0 */
     bool has_voided_fee, has_standing_fee;
+    bool has_held;     /* one of its credits was held when it came */
     bool has_rollback; /* by the provider, which then returns the fees itself */
 };
 

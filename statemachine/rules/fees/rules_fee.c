@@ -1,5 +1,9 @@
 /* Fees: the negative adjustments of an atomic command that the command's own credits cover (level
- * 3). Credits are wins, returned stakes and positive adjustments, but not held money.
+ * 3). Credits are wins, returned stakes and positive adjustments. From level 11 a win counts even
+ * if it will be held: the player then pays or owes the fee until staff release or void that win.
+ * But a held credit that answers no bet covers nothing for a player who could not stake the fee.
+ * Otherwise a provider's key could empty any wallet with a win that it knows will be held. For the
+ * same reason, a held adjustment returns no bound fee.
  *
  * A negative adjustment normally acts as a bet, so limits and exclusions apply to it. They do not
  * stop a fee, because that would stop its win too. A self-excluded player thus gets 95 from a
@@ -124,7 +128,9 @@ static void add_item(struct call *call, unsigned i)
     } else if (item->negative) {
         call->adjusted_minor -= minor;
         call->spare_minor -= minor;
-    } else if (rules_exceeds_max_win(&call->provider.policy, c->currency, minor)) {
+    } else if ((item->type == COMMAND_ADJUST ||
+                is_legacy(call->state, LEGACY_LARGE_WINS_COVER_NO_FEE)) &&
+               rules_exceeds_max_win(&call->provider.policy, c->currency, minor)) {
         return;
     } else if (item->type == COMMAND_ADJUST) {
         call->adjusted_minor += minor;
@@ -149,7 +155,8 @@ static bool is_protected(const struct call *call)
     command_of_item(call->command, i, &stake);
     stake.amount = (struct decimal){(int64_t)MIN(amount_minor, INT64_MAX), call->scale};
     rules_dry_run(call->state, &stake, &d);
-    return d.verdict != VERDICT_APPLIED && d.verdict != VERDICT_INSUFFICIENT_FUNDS;
+    return d.verdict != VERDICT_APPLIED && d.verdict != VERDICT_INSUFFICIENT_FUNDS &&
+           d.verdict != VERDICT_BETS_STOPPED;
 }
 
 static bool adjusts(const struct command *c)
@@ -162,17 +169,19 @@ static bool adjusts(const struct command *c)
     return false;
 }
 
-void fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids)
+/* Returns whether the credits that are left out leave fees uncovered which no stake could take. */
+static bool plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids,
+                 const bool *is_left_out)
 {
     struct call call = {s, c, ids, fees, .scale = 0};
     struct currency *currency;
 
-    fees->has_credit = fees->covered = fees->returned = fees->in_doubt = false;
+    fees->has_credit = fees->covered = fees->returned = fees->in_doubt = fees->has_held = false;
     fees->to_bind_minor = 0;
     if (is_legacy(s, LEGACY_FREE_ADJUSTMENTS) || !adjusts(c) ||
         !TRY(state_currency, s, c->currency, &currency) ||
         !TRY(state_principal, s, c->principal, &call.provider)) {
-        return;
+        return false;
     }
     call.scale = currency->scale;
     for (unsigned i = 0; i < c->n_items; i++) {
@@ -184,7 +193,9 @@ void fees_plan(struct fees *fees, struct state *s, const struct command *c, stru
         }
     }
     for (unsigned i = 0; i < c->n_items; i++) {
-        add_item(&call, i);
+        if (is_left_out == NULL || !is_left_out[i]) {
+            add_item(&call, i);
+        }
         call.credits_minor += fees->credit_minor[i];
     }
     fees->covered = call.credits_minor + call.spare_minor >= 0;
@@ -192,6 +203,24 @@ void fees_plan(struct fees *fees, struct state *s, const struct command *c, stru
     if (fees->covered && call.spare_minor < 0 && is_protected(&call)) {
         fees->to_bind_minor = -call.spare_minor;
     }
+    return is_left_out != NULL && !fees->covered && is_protected(&call);
+}
+
+void fees_plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids)
+{
+    plan(fees, s, c, ids, NULL);
+}
+
+void fees_plan_again(struct fees *fees, struct state *s, const struct command *c,
+                     struct id_space ids, const bool is_unstaked[static ITEMS_MAX])
+{
+    struct fees without;
+
+    if (plan(&without, s, c, ids, is_unstaked) && fees->covered) {
+        *fees = without;
+    }
+    fees->returned &= without.returned;
+    fees->has_held = true;
 }
 
 void fees_bind(const struct fees *fees, struct state *s, const struct command *c,
