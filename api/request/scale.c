@@ -47,6 +47,9 @@ static int find_scale(struct exchange *x, const struct command *c, struct slice 
     struct query q = {.type = QUERY_CURRENCY, .name = currency};
     int scale;
 
+    if (c->type == COMMAND_CURRENCY_CREATE) {
+        return c->scale;
+    }
     if (currency.len == 0) {
         q = (struct query){.type = QUERY_TRANSACTION,
                            .principal = c->principal,
@@ -145,6 +148,12 @@ int scale_explain(struct exchange *x, const struct command *c, struct problem *p
     }
     for (size_t i = 0; rc == 0 && i < c->n_limits; i++) {
         rc = explain(x, c, c->limits[i].currency, c->limits[i].amount, problem);
+    }
+    for (size_t i = 0; rc == 0 && i < c->n_max_wins; i++) {
+        rc = explain(x, c, c->max_wins[i].currency, c->max_wins[i].amount, problem);
+    }
+    for (size_t i = 0; rc == 0 && i < c->n_max_losses; i++) {
+        rc = explain(x, c, c->max_losses[i].currency, c->max_losses[i].amount, problem);
     }
     return rc < 0 ? -1 : 0;
 }

@@ -24,7 +24,7 @@ _florinctl_matching() { # WORD...
 }
 
 # Prints the choices of words such as `ggr|payments` or `TIME|never`.
-_florinctl_choices() { tr '|' '\n' | grep -E '^[a-z][a-z0-9_-]*$' | awk '!seen[$0]++'; }
+_florinctl_choices() { tr '|' '\n' | grep -E '^[a-z][a-z0-9_,-]*$' | awk '!seen[$0]++'; }
 
 _florinctl() {
     local current=${COMP_WORDS[COMP_CWORD]} previous=${COMP_WORDS[COMP_CWORD-1]}

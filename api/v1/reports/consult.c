@@ -1,10 +1,12 @@
-/* Reads one shard's exceptions for another handler; consult.h has the contract.
+/* Reads one shard's report for another handler; consult.h has the contract.
  *
- * The rows come from where GET /v1/reports/exceptions gets them (handler.c): this node's read
+ * The rows come from where GET /v1/reports/{name} gets them (handler.c): this node's read
  * model, a deputy, or a node of the other shard. That code takes the request from an exchange, so
  * it gets a copy of the caller's, which asks for the report and writes no response. */
 #include "api/v1/reports/consult.h"
 
+#include <ctype.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -17,6 +19,7 @@ struct job {
     struct exchange x;
     struct report_request request;
     struct report_run run;
+    char path[64];
 };
 
 static const char *interruption(const void *context)
@@ -72,15 +75,16 @@ static enum consultation read_rows(struct report_run *run, unsigned shard,
     return rc == 0 ? CONSULTED : CONSULT_FAILED;
 }
 
-enum consultation report_consult(const struct exchange *x, unsigned shard, const char *query,
-                                 unsigned wait_ms, struct report_table *table)
+enum consultation report_consult(const struct exchange *x, unsigned shard, const char *report,
+                                 const char *query, unsigned wait_ms, struct report_table *table)
 {
     struct job *job = xcalloc(1, sizeof *job);
     struct exchange *asked = &job->x;
 
     *asked = *x;
     asked->method = "GET";
-    asked->path = "/v1/reports/exceptions";
+    snprintf(job->path, sizeof job->path, "/v1/reports/%s", report);
+    asked->path = job->path;
     asked->query = query;
     asked->headers = (struct request_headers){.accept = PART_MEDIA_TYPE};
     asked->body = slice_of("");
@@ -94,7 +98,7 @@ enum consultation report_consult(const struct exchange *x, unsigned shard, const
         .interruption = interruption,
         .deadline_us = time_steady_us() + asked->timeout_ms * UINT64_C(1000),
     };
-    const int rc = report_request_read(asked, "exceptions", &job->request);
+    const int rc = report_request_read(asked, report, &job->request);
 
     job->request.query.interruption = interruption;
     job->request.query.context = &job->run;
@@ -105,4 +109,19 @@ enum consultation report_consult(const struct exchange *x, unsigned shard, const
     report_request_release(&job->request);
     free(job);
     return result;
+}
+
+void report_query_add(struct bytes *query, const char *name, struct slice value)
+{
+    char escape[sizeof "%FF"];
+
+    bytes_append(query, "&", query->len > 0);
+    bytes_append(query, name, strlen(name));
+    bytes_append_u8(query, '=');
+    for (size_t i = 0; i < value.len; i++) {
+        const unsigned char c = (unsigned char)value.base[i];
+
+        snprintf(escape, sizeof escape, isalnum(c) ? "%c" : "%%%02X", c);
+        bytes_append(query, escape, strlen(escape));
+    }
 }

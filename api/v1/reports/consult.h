@@ -1,4 +1,4 @@
-/* Lets a handler read the exceptions report of one shard for a check of its own. Worker threads;
+/* Lets a handler read a report of one shard for a check of its own. Worker threads;
  * the call blocks. */
 #ifndef FLORIN_REPORT_CONSULT_H
 #define FLORIN_REPORT_CONSULT_H
@@ -14,7 +14,10 @@ enum consultation {
 
 /* `query` is the report's query string, without `after`. The caller's rights do not matter, and `x`
  * is left as it was. The caller releases the table in every case. */
-enum consultation report_consult(const struct exchange *x, unsigned shard, const char *query,
-                                 unsigned wait_ms, struct report_table *table);
+enum consultation report_consult(const struct exchange *x, unsigned shard, const char *report,
+                                 const char *query, unsigned wait_ms, struct report_table *table);
+
+/* Appends a parameter to a query string, and escapes its value. Appends no NUL. */
+void report_query_add(struct bytes *query, const char *name, struct slice value);
 
 #endif

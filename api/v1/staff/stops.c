@@ -1,47 +1,23 @@
-/* Serves stops, the ceilings of a currency, and the providers' losses of the day. */
-#include "api/request/parameters.h"
+/* Sets, lifts and lists stops (statemachine/types/stops/stop.h).
+ *
+ * Every route answers with all active stops, so whoever lifts one sees what is still stopped. The
+ * list is the home shard's. A change also says which shards have applied it, because a shard that
+ * has not still takes the bets. */
+#include <stdio.h>
+
+#include "api/codec/time.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
+#include "api/v1/reports/consult.h"
+#include "api/v1/staff/handlers.h"
+#include "consensus/os/system_clock.h"
 #include "statemachine/types/stops/stop.h"
 
-#define AT(member) offsetof(struct command, member)
+#define COUNT(table) (sizeof(table) / sizeof *(table))
+#define AT(member)   offsetof(struct command, member)
 
-/* A field that is absent or null changes nothing. The word "none" removes the ceiling. */
-static int read_ceiling(struct exchange *x, const char *name, uint32_t bit, struct command *c,
-                        struct limit_change *ceiling, uint8_t *n)
-{
-    const struct value *value = value_get(x->tree.root, name);
-
-    if (value == NULL) {
-        return 0;
-    }
-    c->sets |= bit;
-    if (slice_is(value_text(value), "none")) {
-        return 0;
-    }
-    *ceiling = (struct limit_change){.currency = c->name};
-    *n = 1;
-    return field_read_amount(&(struct field){name, .kind = FIELD_AMOUNT_OR_ZERO}, value,
-                             &ceiling->amount, &x->problem);
-}
-
-int handle_currency_update(struct exchange *x)
-{
-    static const struct field fields[] = {{"max_win", .kind = FIELD_SKIP},
-                                          {"max_loss", .kind = FIELD_SKIP}};
-    struct command c = {COMMAND_CURRENCY_UPDATE, .name = slice_of(x->ids[0])};
-
-    if (fields_read(x->tree.root, fields, sizeof fields / sizeof *fields, &c, &x->problem) != 0 ||
-        read_ceiling(x, "max_win", SET_MAX_WINS, &c, c.max_wins, &c.n_max_wins) != 0 ||
-        read_ceiling(x, "max_loss", SET_MAX_LOSSES, &c, c.max_losses, &c.n_max_losses) != 0) {
-        return -1;
-    }
-    if (c.sets == 0) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED, "expected max_win or max_loss");
-    }
-    return commands_apply(x, &c) != 0 ? -1 : handle_currency(x);
-}
+enum { REPORTS_WAIT_MS = 1000 }; /* for all shards together */
 
 static void write_stop(struct writer *w, const struct stop *stop)
 {
@@ -56,18 +32,21 @@ static void write_stop(struct writer *w, const struct stop *stop)
     writer_close_map(w);
 }
 
-/* Every route answers with all active stops, so whoever lifts one sees what is still stopped. */
-static int write_stops(struct exchange *x, enum ticket_kind kind)
+/* Writes the member `stops`. Below level 11 nothing can be stopped, so the list is empty. */
+static int put_stops(struct exchange *x, enum ticket_kind kind)
 {
-    struct ticket *held;
+    struct ticket *held = NULL;
+    struct cursor in = {0};
     struct answer a;
 
-    if (reads_ask(x, kind, &(struct query){.type = QUERY_STOPS}, &held, &a) != 0) {
+    if (reads_ask(x, kind, &(struct query){.type = QUERY_STOPS}, &held, &a) == 0) {
+        in = cursor_of(a.payload.base, a.payload.len);
+    } else if (x->problem.verdict == VERDICT_UPGRADE_REQUIRED && !x->changed) {
+        x->problem = (struct problem){.status = 0};
+        held = NULL;
+    } else {
         return -1;
     }
-    struct cursor in = cursor_of(a.payload.base, a.payload.len);
-
-    writer_open_map(&x->w);
     writer_key(&x->w, "stops");
     writer_open_list(&x->w);
     while (in.left > 0 && !in.failed) {
@@ -76,8 +55,9 @@ static int write_stops(struct exchange *x, enum ticket_kind kind)
         write_stop(&x->w, &stop);
     }
     writer_close_list(&x->w);
-    writer_close_map(&x->w);
-    ticket_release(held);
+    if (held != NULL) {
+        ticket_release(held);
+    }
     return in.failed ? problem_set(&x->problem, PROBLEM_INTERNAL, "A stop is malformed.") : 0;
 }
 
@@ -85,7 +65,74 @@ int handle_stop_list(struct exchange *x)
 {
     enum ticket_kind kind = TICKET_QUERY;
 
-    return reads_consistency(x, &kind) != 0 ? -1 : write_stops(x, kind);
+    writer_open_map(&x->w);
+    if (reads_consistency(x, &kind) != 0 || put_stops(x, kind) != 0) {
+        return -1;
+    }
+    writer_close_map(&x->w);
+    return 0;
+}
+
+/* True only if the reports of every shard answer in time, and none has play of the game today. */
+static bool is_unplayed(const struct exchange *x, struct slice provider, struct slice game)
+{
+    const uint64_t deadline_ms = time_steady_us() / 1000 + REPORTS_WAIT_MS;
+    struct bytes query = {0};
+    char now[TIME_TEXT_MAX];
+    bool is_empty = true;
+
+    time_render(time_now_ms(), now);
+    report_query_add(&query, "from", (struct slice){now, strcspn(now, "T")});
+    report_query_add(&query, "provider", provider);
+    report_query_add(&query, "game", game);
+    report_query_add(&query, "limit", slice_of("1"));
+    bytes_append_u8(&query, '\0');
+    for (unsigned shard = SHARD_HOME; is_empty && shard <= routing_shard_count(x); shard++) {
+        const uint64_t now_ms = time_steady_us() / 1000;
+        struct report_table table;
+
+        if (now_ms >= deadline_ms) {
+            is_empty = false;
+            break;
+        }
+        is_empty = report_consult(x, routing_shard_count(x) > 1 ? shard : SHARD_LOCAL, "ggr",
+                                  (const char *)query.base, (unsigned)(deadline_ms - now_ms),
+                                  &table) == CONSULTED &&
+                   table.n_rows == 0;
+        report_table_release(&table);
+    }
+    bytes_release(&query);
+    return is_empty;
+}
+
+/* Florin has no list of all games, so the ledger accepts a misspelled name. */
+static void warn_of_typo(struct exchange *x, const struct command *c)
+{
+    char warning[2 * RECORD_ID_MAX + 256];
+
+    if (c->game.len > 0 && is_unplayed(x, c->name, c->game)) {
+        snprintf(warning, sizeof warning,
+                 "The reports show no play of the game %.*s at %.*s since midnight UTC. The stop "
+                 "is set. Check the name: a misspelled one does not stop the game.",
+                 (int)c->game.len, c->game.base, (int)c->name.len, c->name.base);
+        writer_put_string(&x->w, "warning", warning);
+    }
+}
+
+/* The reports are asked last, when the change is in force. */
+static int change(struct exchange *x, struct command *c)
+{
+    if (commands_apply(x, c) != 0) {
+        return -1;
+    }
+    writer_open_map(&x->w);
+    if (put_stops(x, TICKET_QUERY) != 0) {
+        return -1;
+    }
+    routing_put_applied(x);
+    warn_of_typo(x, c);
+    writer_close_map(&x->w);
+    return 0;
 }
 
 /* A forgotten field must not stop the whole casino, so that takes `all`. */
@@ -106,7 +153,7 @@ int handle_stop_set(struct exchange *x)
     };
     enum stop_what what;
 
-    if (fields_read(x->tree.root, fields, sizeof fields / sizeof *fields, &r, &x->problem) != 0) {
+    if (fields_read(x->tree.root, fields, COUNT(fields), &r, &x->problem) != 0) {
         return -1;
     }
     if (stop_what_parse(r.c.category, &what) != 0) {
@@ -114,13 +161,13 @@ int handle_stop_set(struct exchange *x)
     }
     r.c.name = what == STOP_PAYOUTS ? r.gateway : r.provider;
     if (r.provider.len + r.gateway.len != r.c.name.len || r.all == (r.c.name.len > 0)) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED, "give either %s or all",
-                           what == STOP_PAYOUTS ? "gateway" : "provider");
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "a stop of %s takes either %s or all",
+                           stop_what_name(what), what == STOP_PAYOUTS ? "gateway" : "provider");
     }
     if (r.c.game.len > 0 && r.provider.len == 0) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED, "game: give its provider too");
+        return problem_set(&x->problem, PROBLEM_MALFORMED, "game: requires the field provider");
     }
-    return commands_apply(x, &r.c) != 0 ? -1 : write_stops(x, TICKET_QUERY);
+    return change(x, &r.c);
 }
 
 int handle_stop_lift(struct exchange *x)
@@ -129,42 +176,8 @@ int handle_stop_lift(struct exchange *x)
     struct command c = {COMMAND_STOP_LIFT, .id = slice_of(x->ids[0])};
 
     if (x->tree.root != NULL &&
-        fields_read(x->tree.root, fields, sizeof fields / sizeof *fields, &c, &x->problem) != 0) {
+        fields_read(x->tree.root, fields, COUNT(fields), &c, &x->problem) != 0) {
         return -1;
     }
-    return commands_apply(x, &c) != 0 ? -1 : write_stops(x, TICKET_QUERY);
-}
-
-int handle_loss_list(struct exchange *x)
-{
-    enum ticket_kind kind = TICKET_QUERY;
-    struct ticket *held;
-    struct answer a;
-
-    if (reads_consistency(x, &kind) != 0 ||
-        reads_ask(x, kind, &(struct query){.type = QUERY_LOSSES}, &held, &a) != 0) {
-        return -1;
-    }
-    struct cursor in = cursor_of(a.payload.base, a.payload.len);
-
-    writer_open_map(&x->w);
-    writer_key(&x->w, "losses");
-    writer_open_list(&x->w);
-    while (in.left > 0) {
-        const struct provider_loss loss = loss_take(&in);
-
-        if (in.failed) {
-            break;
-        }
-        writer_open_map(&x->w);
-        writer_put_text(&x->w, "provider", loss.provider);
-        writer_put_text(&x->w, "currency", loss.currency);
-        render_put_money(&x->w, "loss", loss.loss_minor, loss.scale);
-        render_ceilings(&x->w, loss.ceilings, loss.scale);
-        writer_close_map(&x->w);
-    }
-    writer_close_list(&x->w);
-    writer_close_map(&x->w);
-    ticket_release(held);
-    return in.failed ? problem_set(&x->problem, PROBLEM_INTERNAL, "A loss is malformed.") : 0;
+    return change(x, &c);
 }

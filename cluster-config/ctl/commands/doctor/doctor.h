@@ -21,6 +21,9 @@
  *                       metrics
  *    shards             the rows of GET /v1/shards, with seq_a_day_ago
  *    providers, gateways, currencies, keys: the API's lists of those names
+ *    stops, losses      likewise, from feature level 11. A stop lacks its reason
+ *    losses_unanswered  the shards that `losses` lacks
+ *    proposals          of history.h; read only if a currency has no max_loss
  *    transactions       `recent` of GET /v1/request-counts, from all nodes
  *    errors             why a list is missing, and under "reports" why no node answered a report
  *
@@ -47,6 +50,9 @@ json_t *doctor_follow_name(const struct ctl *ctl, const char *name, const json_t
 
 /* A list of {severity, check, shard, text, remedy}, which the caller owns. Pure. */
 json_t *doctor_check(const json_t *facts);
+
+/* Whether every shard that answered is at a feature level that has ceilings and stops. */
+bool doctor_has_ceilings(const json_t *facts);
 
 /* Whether a node or an endpoint belongs to the shard. */
 bool doctor_in_shard(const json_t *facts, const json_t *node, const json_t *shard);
