@@ -9,6 +9,7 @@
 
 #define CURRENCY "EUR"
 #define MAX_WIN  (1000 * PROVIDER_UNIT)
+#define MAX_LOSS (20000 * PROVIDER_UNIT)
 
 /* Each provider, and each gateway, is named after its dialect. */
 enum partner {

@@ -1,4 +1,5 @@
-/* Creates the providers, the gateways, the players and their sessions. Safe to repeat. */
+/* Sets the ceilings, and creates the providers, the gateways, the players and their sessions. Safe
+ * to repeat. */
 #include <openssl/pem.h>
 #include <openssl/rsa.h>
 #include <sodium.h>
@@ -138,6 +139,9 @@ void demo_open(struct demo *d)
     demo_must(ctl_endpoints_resolve(&d->ctl));
     demo_must(ctl_key_resolve(&d->ctl, CTL_OPERATOR));
     demo_must(ctl_http_open(&d->ctl));
+    demo_staff(d, "PATCH", "/v1/currencies/" CURRENCY,
+               json_pack("{ss ss}", "max_win", provider_decimal(10 * MAX_WIN).text, "max_loss",
+                         provider_decimal(MAX_LOSS).text));
     for (enum partner p = 0; p < PARTNERS; p++) {
         add_partner(d, p);
     }

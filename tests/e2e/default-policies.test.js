@@ -24,7 +24,8 @@ for (const [[role, id, ...options], expected] of [
     const { code, stdout, stderr } = await cluster.ctl('--json', role, 'add', id, ...options);
     assert.deepEqual([code, JSON.parse(stdout).id, policiesIn(stderr)], [0, id, expected], stderr);
     const finding = (await doctor(cluster)).findings.find(({ text }) => text.startsWith(`${id} has`));
-    assert.deepEqual(policiesIn(finding?.text ?? ''), expected);
+    // The doctor names a missing max_win once, with its currency.
+    assert.deepEqual(policiesIn(finding?.text ?? ''), expected.filter((name) => name !== 'max_win'));
   });
 }
 

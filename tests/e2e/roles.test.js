@@ -87,6 +87,8 @@ const ACCESS = {
     GET /v1/players/{player}/bonuses
     GET /v1/players/{player}/bonuses/{id}
     GET /v1/game-weights
+    GET /v1/stops
+    GET /v1/losses
     GET /v1/players/{player}/free-rounds
     GET /v1/players/{player}/labels
     GET /v1/players/{player}/notes
@@ -140,7 +142,9 @@ const ACCESS = {
     GET /v1/sessions/{session}
     GET /v1/withdrawals`,
   'platform operator': `
-    POST /v1/rates`,
+    POST /v1/rates
+    POST /v1/stops
+    POST /v1/stops/{id}/lift`,
   'operator auditor': `
     GET /v1/audit
     GET /v1/reports/activity
@@ -166,6 +170,7 @@ const ACCESS = {
     POST /v1/shards/repair
     PATCH /v1/shards/{id}
     POST /v1/currencies
+    PATCH /v1/currencies/{code}
     POST /v1/game-weights
     POST /v1/rule-sets
     POST /v1/gateways

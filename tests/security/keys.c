@@ -110,6 +110,9 @@ static void other_roles(struct attack *a)
         {"PATCH", "/v1/keys/pv", AUDITOR_KEY},  {"POST", "/v1/cluster/transfer", AUDITOR_KEY},
         {"PATCH", "/v1/keys/op", RIVAL_KEY},    {"PATCH", "/v1/providers/demo", RIVAL_KEY},
         {"PATCH", "/v1/players/p1", RIVAL_KEY}, {"GET", "/v1/players/p1/transactions", RIVAL_KEY},
+        {"POST", "/v1/stops", RIVAL_KEY},       {"POST", "/v1/stops/1/lift", RIVAL_KEY},
+        {"POST", "/v1/stops", AUDITOR_KEY},     {"POST", "/v1/stops/1/lift", GATEWAY_KEY},
+        {"GET", "/v1/losses", RIVAL_KEY},       {"PATCH", "/v1/currencies/EUR", RIVAL_KEY},
     };
     const char *platform = a->cluster.platform_key;
     const char *operator = a->cluster.operator_key;

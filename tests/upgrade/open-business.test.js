@@ -25,7 +25,8 @@ after(() => {
 await home.ok('operator', 'POST', '/v1/providers', { id: 'reels' });
 await home.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: euros('100') });
 await home.ok('operator', 'POST', '/v1/providers', { id: 'slots', require_session: false, max_win: euros('1000') });
-for (const id of ['reels', 'slots']) home.keys[id] = await home.addKey(id, 'provider');
+await home.ok('operator', 'POST', '/v1/providers', { id: 'morning' });
+for (const id of ['reels', 'slots', 'morning']) home.keys[id] = await home.addKey(id, 'provider');
 const hub88 = await new GAMES.hub88.Client(home, 'acme').create();
 
 let turn = 0;
@@ -148,6 +149,12 @@ async function finishOldPlays(t, shard) {
   }
 }
 
+async function winAtMorning(shard, amount) {
+  const player = unique('winner');
+  await site.addPlayer(player, shard, '1');
+  return (await post('morning', 'wins', money(player, amount))).held ? 'held' : 'paid';
+}
+
 let byNew;
 
 test('the nodes upgrade one by one, and decide and report as 2.0.0 does', async () => {
@@ -161,6 +168,18 @@ test('the nodes upgrade one by one, and decide and report as 2.0.0 does', async 
 
 test('before the raise, no row can be resolved', async () => {
   for (const shard of SHARDS) await assertNeedsRaise(shard);
+});
+
+test('before the raise, nothing is stopped, and no stop or ceiling can be set', async () => {
+  for (const cluster of [home, s2]) {
+    assert.deepEqual(await cluster.ok('operator', 'GET', '/v1/stops'), { stops: [] });
+    for (const [method, path, body] of [
+      ['POST', 'stops', { what: 'bets', all: true, reason: 'Bug' }], ['POST', 'stops/0123456789ab/lift', {}], ['GET', 'losses'],
+      ['PATCH', 'currencies/EUR', { max_win: '5' }], ['POST', 'currencies', { code: 'SEK', max_loss: '5' }],
+      ['PATCH', 'providers/demo', { max_loss: euros('5') }],
+    ]) assert.equal(outcome(await cluster.request('operator', method, `/v1/${path}`, body)), 'upgrade_required', path);
+  }
+  for (const shard of SHARDS) await winAtMorning(shard, '700');
 });
 
 test('before the raise, no shard can be added', async () => {
@@ -200,6 +219,11 @@ test('the home shard is raised, without a question about sessions', async (t) =>
   assert.deepEqual(await needingSessions(), before);
   await finish('raised');
   await finishOldPlays(t, 'home');
+});
+
+test('losses count from the raise', async () => {
+  await home.ctlOk('provider', 'set', 'morning', '--max-loss', 'EUR:100');
+  for (const shard of SHARDS) assert.deepEqual([await winAtMorning(shard, '100'), await winAtMorning(shard, '101')], ['paid', 'held']);
 });
 
 test('every lap was booked once', async () => {

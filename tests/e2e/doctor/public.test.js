@@ -21,7 +21,7 @@ const proxy = createServer((request, response) => {
 await once(proxy.listen(0, '127.0.0.1'), 'listening');
 after(() => (proxy.close(), cluster.stop()));
 const url = `https://127.0.0.1:${proxy.address().port}`;
-const usual = /^warning (quorum|archive|provider|gateway) /;
+const usual = /^warning (quorum|archive|ceiling|provider|gateway) /;
 const canMount = (await run('unshare', ['--mount', 'true'])).code === 0;
 
 async function issue(name, days, issuer, host = name) {

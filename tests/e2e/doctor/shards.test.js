@@ -5,7 +5,7 @@ import { startShards, urlsOf } from '../support/shards.js';
 import { finds, startProxy } from './support.js';
 
 let site, home, s2;
-const usual = /^warning (quorum home|archive|provider)/;
+const usual = /^warning (quorum home|archive|ceiling|provider)/;
 
 before(async () => {
   site = await startShards(1, { nodes: 1 });
@@ -53,7 +53,8 @@ test("another shard's voter is frozen", async (t) => {
 
 test('a shard that is down', async () => {
   await Promise.all(s2.nodes.map((node) => node.stop()));
-  await finds(home, [/^problem shard s2: the shard's status is down/, /^unchecked node s2: all nodes/, /^problem reports/], {
+  await finds(home, [/^problem shard s2: the shard's status is down/, /^unchecked node s2: all nodes/, /^problem reports/,
+    /^unchecked loss -: .* on shard s2/], {
     usual: RegExp(`${usual.source}|^unchecked endpoint`),
   });
 });

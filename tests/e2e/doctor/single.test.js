@@ -12,7 +12,7 @@ import { addHmacKey } from '../support/secrets.js';
 import { run } from '../support/util.js';
 import { doctor, finds, restart, startProxy } from './support.js';
 
-const usual = /^warning (quorum|archive|provider) /;
+const usual = /^warning (quorum|archive|ceiling|provider) /;
 
 test('a single voter, a low feature level, and no node with reports', async (t) => {
   const cluster = await startCluster({ level9: true, seed: false });
@@ -100,6 +100,7 @@ test('a bundle has status, metrics and settings, and no secret or player', async
   await cluster.ok('provider', 'POST', '/v1/bets', bet);
   await cluster.request('provider', 'POST', '/v1/bets', { ...bet, id: 'refused', player: hidden.stranger });
   await cluster.request('platform', 'GET', `/v1/players/${player}/no-such-route`);
+  await cluster.ok('operator', 'POST', '/v1/stops', { what: 'payouts', all: true, reason: `Paid ${player} twice` });
   for (let i = 0; i < 120; i++) await cluster.ok('operator', 'POST', '/v1/providers', { id: `p${i}` }); // a second page
 
   const { findings } = await doctor(cluster, '--bundle', 'bundle.json');

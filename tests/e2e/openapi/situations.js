@@ -37,6 +37,10 @@ const waiting = { given: [post('agent', 'corrections', money('@', '5', { reason 
 const takeBack = { samples: { original: '@-in' } };
 const stray = { given: [({ adyen, name }) => adyen.deliver(payment(name, 'nobody', 500))], samples: { gateway: 'adyen' } };
 
+async function liftStops({ call }) {
+  for (const { id } of (await call('operator', 'GET', '/v1/stops')).stops) await call('operator', 'POST', `/v1/stops/${id}/lift`);
+}
+
 const POLICY = { ip_allow: ['192.0.2.7'], currencies: ['EUR'], rate_per_s: 50 };
 const SLOTEGRATOR = { name: 'slotegrator', secret: SAMPLES.secret, merchant_id: 'm', launch_url: 'http://127.0.0.1:1' };
 const STRIPE = { name: 'stripe', secret: 'whsec_0123456789abcdef' };
@@ -45,6 +49,7 @@ const principal = (dialect, ...given) => ({ given, samples: dialect, needs: { 'd
 /**
  * By operation: `given` are the steps before it, and `from` makes further samples of the last one's result.
  * The sample `path` is the id in its path. `refused` is the code of an operation that cannot succeed here.
+ * `cleanUp` undoes what would hinder later trials.
  */
 export const SITUATIONS = {
   placeBet: playing, payWin: playing, rollBack: playing, submitTransaction: playing, submitBatch: playing, submitPlay: playing, authenticate: playing,
@@ -84,8 +89,19 @@ export const SITUATIONS = {
   importPlayers: { samples: { at: new Date().toISOString() }, needs: { 'players.*': { currency: 'EUR' } } },
   importTransactions: { samples: { at: '2024-01-02T00:00:00Z' }, needs: { ...within('transactions', STEP), 'transactions.*': { id: '@', provider: 'demo', amount: '1' }, gateway: { type: 'deposit', provider: undefined } } },
   createCurrency: { samples: { code: '@' } },
+  updateCurrency: { given: [post('operator', 'currencies', { code: '@', max_win: '7', max_loss: '9' })] },
+  setStop: {
+    given: [post('operator', 'providers', { id: '@' })],
+    samples: { provider: '@' },
+    needs: { '.*': { provider: '@' }, all: { provider: undefined, what: 'payouts' }, gateway: { provider: undefined, what: 'payouts' } },
+    cleanUp: liftStops,
+  },
+  liftStop: {
+    given: [post('operator', 'providers', { id: '@' }), post('operator', 'stops', { what: 'bets', provider: '@', reason })],
+    from: ({ stops }) => ({ path: stops[0].id }),
+  },
   createProvider: principal(SLOTEGRATOR), createGateway: principal(STRIPE),
-  updateProvider: principal(SLOTEGRATOR, post('operator', 'providers', { id: '@', profile: 'strict', ...POLICY, max_win: euros('9'), dialect: SLOTEGRATOR })),
+  updateProvider: principal(SLOTEGRATOR, post('operator', 'providers', { id: '@', profile: 'strict', ...POLICY, max_win: euros('9'), max_loss: euros('90'), dialect: SLOTEGRATOR })),
   updateGateway: principal(STRIPE, post('operator', 'gateways', { id: '@', ...POLICY, dialect: STRIPE })),
   grantFreeRounds: { samples: { provider: 'acme', bet: '0.20', rounds: 10 } },
   retryFreeRounds: { given: [post('platform', 'free-rounds', money('@', undefined, { provider: 'acme', game: 'slot-a', rounds: 10, bet: '0.20', expires_s: 86400 }))] },

@@ -58,7 +58,7 @@ let trials = 0;
 /** Sends the operation's variant with this number, under each single scope and then without scopes, until it is allowed. */
 async function attempt(twin, operation, number) {
   const { route, method, schema, parameters = [], 'x-florin-roles': [role = 'platform'], 'x-florin-scopes': scopes = [] } = operation;
-  const { given = [], from, samples: own, needs } = SITUATIONS[operation.operationId] ?? {};
+  const { given = [], from, samples: own, needs, cleanUp } = SITUATIONS[operation.operationId] ?? {};
   let last;
   twin.name = `t${trials}`;
   for (const step of [role === 'operator' ? [] : PLAYER, given].flat()) last = await step(twin);
@@ -70,6 +70,7 @@ async function attempt(twin, operation, number) {
   for (const who of [role, ...scopes].reverse()) {
     await addKey(twin, who, { scopes: [who], service: who !== 'approve' });
     const { status, body: response } = await twin.home.request(who, method.toUpperCase(), path, body);
+    await cleanUp?.(twin);
     if (status !== 403 || who === role) return comparable({ who, status, response, records: await newRecords(twin) });
   }
 }

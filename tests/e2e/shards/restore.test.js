@@ -47,6 +47,20 @@ test('a home shard that is restored twice from one file is rebuilt twice', async
   assert.deepEqual(await everywhere((via) => betCode(via, 'ann')), Array(3).fill('player_blocked'));
 });
 
+test('a repair gives a restored home shard the stops and ceilings that it has lost', async () => {
+  const file = await site.backUp('home');
+  await site.addPlayer('stopped', 's2', '100');
+  const { stops } = await home.ok('operator', 'POST', '/v1/stops', { what: 'bets', provider: 'demo', reason: 'Bug' });
+  await home.ctlOk('currency', 'set', 'EUR', '--max-loss', '900000');
+  await site.restore('home', file);
+  await site.repair();
+  assert.deepEqual((await home.ok('auditor', 'GET', '/v1/stops')).stops, stops);
+  assert.equal(Number((await home.ok('auditor', 'GET', '/v1/currencies/EUR')).max_loss), 900_000);
+  assert.equal(await betCode(home, 'stopped'), 'bets_stopped');
+  await home.ctlOk('stop', 'lift', stops[0].id);
+  assert.equal(await betCode(home, 'stopped'), 'applied');
+});
+
 test('a shard that is restored twice from one file waits for the second repair', async () => {
   const file = await site.backUp('s2');
   await site.addPlayer('of-s3', 's3', '100');

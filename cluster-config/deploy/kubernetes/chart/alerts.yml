@@ -572,6 +572,14 @@ groups:
           summary: "{{ $labels.cluster }} still runs, although another cluster has replaced it."
           runbook: "docs/monitoring/README.md#florinshardreplaced"
 
+      # The nodes decide this (node/reporting/watch.h).
+      - alert: FlorinProviderLosing
+        expr: max by (cluster, provider, currency, game) (florin_provider_losing)
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.provider }} pays far more than ever, most of it in the game '{{ $labels.game }}'."
+          runbook: "docs/monitoring/README.md#florinproviderlosing"
+
       - alert: FlorinWinsHeld
         expr: time() - max by (cluster) (florin_held_win_oldest_timestamp_seconds > 0) > 86400
         labels: {severity: warn}

@@ -24,6 +24,15 @@ const authority = command('pki init @ bench');
 const certificate = [authority, command('pki issue @ 1 127.0.0.1')];
 const writes = (path, ...given) => ({ given, check: (trial) => assert.ok(existsSync(trial.path(path))) });
 
+const currency = post('operator', 'currencies', { code: '@', scale: 2 });
+const STOP = { what: 'bets', provider: 'demo', game: '@', reason: 'Ticket-7' };
+const stop = post('operator', 'stops', STOP, ({ stops }) => ({ stop: stops[0].id }));
+
+/** @type {Step} */
+async function liftStops(trial) {
+  for (const { id } of (await trial.call('operator', 'GET', 'stops')).stops) await trial.call('operator', 'POST', `stops/${id}/lift`, {});
+}
+
 /** A day that has no rate yet. @type {Step} */
 const newDay = async ({ site }) => ({ day: new Date(Date.UTC(2020, 0, site.values.ratedDays = (site.values.ratedDays ?? 0) + 1)).toISOString().slice(0, 10) });
 
@@ -50,6 +59,13 @@ async function logIn({ site, name }, child) {
 
 export default [
   alike(makes('currencies/@', '"scale":2'), api('POST /v1/currencies', { body: { code: '@', scale: 2 } }), ctl('currency add @ 2')),
+  alike(makes('currencies/@', '"max_loss":"9.00"', currency),
+    api('PATCH /v1/currencies/@', { body: { max_loss: '9' } }), ctl('currency set @ --max-loss 9')),
+  alike({ ...makes('stops', '"game":"@"'), cleanUp: liftStops },
+    api('POST /v1/stops', { body: STOP }), ctl('stop bets,wins --provider demo --game @ --reason Ticket-7')),
+  alike({ who: 'operator', given: [stop], shows: '"stops":[]' }, api('POST /v1/stops/{stop}/lift'), ctl('stop lift {stop}')),
+  alike({ who: 'operator', given: [stop], cleanUp: liftStops, shows: '"game":"@"' }, api('GET /v1/stops'), ctl('stop list')),
+  alike({ who: 'operator', shows: '"provider":"acme"' }, api('GET /v1/losses'), ctl('provider losses')),
   alike(makes('rule-sets/@', '"id":"@"'), api('POST /v1/rule-sets', { body: { id: '@' } }), ctl('rule-set add @')),
   alike(makes('game-weights/@', '"default":50'), api('POST /v1/game-weights', { body: { id: '@', default: 50 } }), ctl('game-weights add @ --default 50')),
   alike(makes('providers/@', '"id":"@"'), api('POST /v1/providers', { body: { id: '@' } }), ctl('provider add @')),
