@@ -1,7 +1,8 @@
 /* The `monitor` thread, which runs a node's background jobs in turn, about twice a second:
  * - Keep this node's entry in the roster current (roster.h).
  * - Check that this node's keys decrypt the stored secrets (secrets.h).
- * - Read the pending approvals, the oldest kept event and the disabled providers, for the metrics.
+ * - For the metrics, read the pending approvals, the oldest kept event, the disabled providers and
+ *   the stops.
  * - On the leader, keep the shard's endpoints in step with its members (follow.h).
  * - Probe the other shards (links.h), and log an error while this cluster is fenced.
  *

@@ -127,6 +127,7 @@ const ACCESS = {
     GET /v1/rates
     GET /v1/reports/{name}
     GET /v1/request-counts
+    GET /v1/losing
     GET /v1/providers/{id}/requests
     GET /v1/gateways/{id}/requests
     GET /v1/shards

@@ -25,7 +25,7 @@
 #include "node/reporting/database/sql.h"
 #include "statemachine/base/alloc.h"
 
-enum { STATEMENTS_MAX = 56, BUSY_TIMEOUT_MS = 1000 };
+enum { STATEMENTS_MAX = 64, BUSY_TIMEOUT_MS = 1000 };
 enum { PROGRESS_STEPS = 500, ASK_EVERY_US = 10000 };
 
 static const char schema[] =

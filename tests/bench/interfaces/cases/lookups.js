@@ -63,6 +63,7 @@ export default [
   alike({ shows: '"status":400' },
     api('GET /v1/providers/demo/requests'), ctl('provider requests demo'), api('GET /v1/gateways/card/requests'), ctl('gateway requests card')),
   api('GET /v1/request-counts?all_nodes=true', { shows: '"demo"' }),
+  api('GET /v1/losing', { shows: '"losing":' }),
   alike({ shows: '"code":"EUR"' }, api('GET /v1/currencies'), ctl('currency list'), api('GET /v1/currencies/EUR')),
   alike({ shows: '"id":"strict"' }, api('GET /v1/rule-sets'), ctl('rule-set list'), api('GET /v1/rule-sets/strict'), ctl('rule-set show strict')),
   alike({ shows: '"id":"slots"' }, api('GET /v1/game-weights'), ctl('game-weights list'), api('GET /v1/game-weights/slots'), ctl('game-weights show slots')),
