@@ -58,23 +58,34 @@ export class Recording {
   }
 }
 
+/** Runs one of promtool's tests, which must fail, and returns the output from what it got instead. */
+async function resultOf(test, stepS, group) {
+  const dir = mkdtempSync(join(tmpdir(), 'florin-alerts.'));
+  const groups = parse(RULES).groups.filter(({ name }) => group === undefined || name === group);
+  const order = groups.map(({ name }) => name);
+  writeFileSync(join(dir, 'rules.yml'), JSON.stringify({ groups }));
+  writeFileSync(join(dir, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], evaluation_interval: `${stepS}s`, group_eval_order: order, tests: [test] }));
+  const { stdout, stderr } = await run('promtool', ['test', 'rules', 'test.yml'], { cwd: dir });
+  rmSync(dir, { recursive: true });
+  return (/got: ?(.*)/s.exec(stdout + stderr) ?? assert.fail(`promtool, which make test-deps installs: ${stdout}${stderr}`))[1];
+}
+
+/** Resolves to the annotations of each alert of this name that fires at `minute`. There must be one. */
+export async function annotationsOf(alertname, input, minute) {
+  const got = await resultOf({ interval: `${TICK_S}s`, input_series: input, alert_rule_test: [{ alertname, eval_time: `${minute}m` }] }, TICK_S);
+  return [...got.matchAll(/Annotations:\{(.*)\}/g)].map(([, pairs]) =>
+    Object.fromEntries([...pairs.matchAll(/(\w+)=("(?:\\.|[^"\\])*")/g)].map(([, name, quoted]) => [name, JSON.parse(quoted)])));
+}
+
 /**
  * Resolves to each alert that has fired by `minutes`: its labels, and the `minute` at which it first
  * did. With `group`, only that group of rules runs.
  */
 export async function evaluate(input, minutes, { sampleS = TICK_S, stepS = TICK_S, group } = {}) {
-  const dir = mkdtempSync(join(tmpdir(), 'florin-alerts.'));
-  const groups = parse(RULES).groups.filter(({ name }) => group === undefined || name === group);
   const expr = `min_over_time(timestamp(ALERTS{alertstate="firing"})[${Math.min(minutes, 1440)}m:${stepS}s])`;
   // promtool prints a query's result only if that differs from the expected one.
   const query = { expr, eval_time: `${minutes}m`, exp_samples: [{ labels: 'nothing', value: 0 }] };
-  const tests = [{ interval: `${sampleS}s`, input_series: input, promql_expr_test: [query] }];
-  const order = groups.map(({ name }) => name);
-  writeFileSync(join(dir, 'rules.yml'), JSON.stringify({ groups }));
-  writeFileSync(join(dir, 'test.yml'), JSON.stringify({ rule_files: ['rules.yml'], evaluation_interval: `${stepS}s`, group_eval_order: order, tests }));
-  const { stdout, stderr } = await run('promtool', ['test', 'rules', 'test.yml'], { cwd: dir });
-  rmSync(dir, { recursive: true });
-  const [, got] = /got: (.*)/.exec(stdout + stderr) ?? assert.fail(`promtool, which make test-deps installs: ${stdout}${stderr}`);
+  const [got] = (await resultOf({ interval: `${sampleS}s`, input_series: input, promql_expr_test: [query] }, stepS, group)).split('\n');
   return [...got.matchAll(/\{(.*?)\} ([\d.E+]+)/g)].map(([, labels, seconds]) => ({
     ...Object.fromEntries([...labels.matchAll(/(\w+)="(.*?)"/g)].map(([, name, value]) => [name, value])),
     minute: Number(seconds) / 60,
