@@ -24,6 +24,7 @@ import { searchPage } from './pages/search.js';
 import { setupPage } from './pages/setup.js';
 import { personPage, staffPage } from './pages/staff.js';
 import { statementPage } from './pages/statement.js';
+import { stopsPage } from './pages/stops.js';
 import { transactionPage } from './pages/transaction.js';
 import { unallocatedPage } from './pages/unallocated.js';
 
@@ -50,6 +51,7 @@ export const ROUTES = [
   { name: 'reconciliation', render: reconciliationPage, icon: 'reconcile' },
   { name: 'month-end', render: monthEndPage, icon: 'calendar' },
   { name: 'providers', render: providersPage, icon: 'plug', group: 'Operations' },
+  { name: 'stops', render: stopsPage, icon: 'stop' },
   { name: 'setup', render: setupPage, icon: 'settings' },
   { name: 'cluster', render: clusterPage, icon: 'cluster' },
   { name: 'staff', render: staffPage, icon: 'staff', needs: 'audit' },

@@ -1,5 +1,5 @@
 // The frame around every page: navigation, search box and cluster status.
-/** @import {Cluster} from './lib/types.js' */
+/** @import {Cluster, Stop} from './lib/types.js' */
 import { ApiError } from './lib/api.js';
 import { div, fill, h } from './lib/dom.js';
 import { otherConsoles, readCluster, readShards, warningsOf } from './lib/health.js';
@@ -7,6 +7,7 @@ import { unresolved } from './lib/outbox.js';
 import { watchCounts } from './lib/queues.js';
 import { currentRoute, go, href, leavePage, refresh } from './lib/router.js';
 import { can, session, signOut } from './lib/session.js';
+import { stopSentences, watchStops } from './lib/stops.js';
 import { label, messageOf } from './lib/text.js';
 import { sleep, zone } from './lib/time.js';
 import { editPreferences } from './preferences.js';
@@ -16,7 +17,7 @@ import { countBadge } from './ui/counts.js';
 import { resolveOutbox } from './ui/dialog.js';
 import { form, input } from './ui/form.js';
 import { icon } from './ui/icons.js';
-import { button, clipped, empty, muted, notice } from './ui/widgets.js';
+import { button, clipped, empty, fold, muted, notice } from './ui/widgets.js';
 
 /**
  * The status indicator: its tone, its text, and a banner.
@@ -89,6 +90,17 @@ async function watchHealth(indicator, banner) {
   }
 }
 
+/** More would push the page off a phone's screen. */
+const STOPS_UNFOLDED = 3;
+
+/** @param {Stop[]} stops */
+function stopsNotice(stops) {
+  const lines = stopSentences(stops).map((text) => div({}, text));
+  const further = lines.splice(STOPS_UNFOLDED);
+  return stops.length > 0 && h('section', { 'aria-label': 'Stops in force' },
+    notice('warn', [lines, further.length > 0 && fold(`${further.length} more`, further)], h('a', { href: href('stops') }, 'Details')));
+}
+
 /** @param {string} current */
 const navigation = (current) =>
   ROUTES.map(({ name, icon: symbol, group, queues, needs = 'read' }) => symbol && can(needs) && [
@@ -151,14 +163,14 @@ export function startShell() {
   const nav = h('nav', { 'aria-label': 'Main' });
   const main = h('main', { class: 'stack', tabindex: -1 });
   const indicator = h('a', { href: href('cluster'), title: 'Cluster status' });
-  const banner = div('slot');
+  const [banner, stopsBanner] = [div('slot'), div('slot')];
   const preferences = button('', editPreferences, 'quiet');
   preferences.title = 'Preferences';
 
   fill(document.body, div('shell',
     button('Skip to content', () => main.focus(), 'skip'),
     sidebar(nav),
-    div('content stack', h('header', 'topbar', searchBox(), indicator, preferences), banner, main),
+    div('content stack', h('header', 'topbar', searchBox(), indicator, preferences), banner, stopsBanner, main),
     div({ class: 'toasts', 'aria-live': 'polite' })));
 
   addEventListener('hashchange', (event) => {
@@ -186,6 +198,7 @@ export function startShell() {
   matchMedia('(prefers-color-scheme: dark)').addEventListener('change', refresh); // redraws charts
   refresh();
   watchHealth(indicator, banner);
+  watchStops((stops) => fill(stopsBanner, stopsNotice(stops)));
   watchCaller();
   watchCounts();
 }

@@ -11,7 +11,7 @@ const { send, read, update, play, hold, lock, terms } = moneyOf(cluster);
 
 /** The reads of the sidebar's counts, and of the frame around every page. */
 const isCount = (url) => url.searchParams.get('limit') === '25';
-const isOfFrame = (url) => isCount(url) || /\/(cluster|whoami)$/.test(url.pathname);
+const isOfFrame = (url) => isCount(url) || /\/(cluster|stops|whoami)$/.test(url.pathname);
 const callsOf = (tab) => tab.requests.map((request) => new URL(request.url())).filter(({ pathname }) => pathname.startsWith('/v1/'));
 
 async function addRegular(player, metadata) {

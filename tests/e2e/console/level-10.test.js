@@ -32,7 +32,19 @@ test('level 10 offers no version and closes no row, and its holds get versions w
   await tab.prepare('Release win', { Reason });
   assert.match((await tab.verdict()).result, /^This gives the player 750\.00 EUR/);
 
+  const operator = await openTab(browser, cluster.nodes[0], 'operator');
+  await operator.open('stops');
+  await operator.see('Upgrade required');
+  await operator.open('setup');
+  await operator.perform('Create currency', { Code: 'CHF' });
+  await operator.open('provider', { id: 'demo' });
+  await operator.perform('Edit policies', { 'Hold wins above (CHF)': '5000' });
+  assert.equal(await operator.button('Set stop').count(), 0);
+
   await waitFor('the raise', () => cluster.ok('operator', 'POST', '/v1/cluster/upgrade?shard=home'));
+  await operator.open('stops');
+  await operator.perform('Set stop', { Stop: 'payouts', Gateway: 'All gateways', Reason });
+  operator.assertNoErrors();
   await tab.open('transaction', listed);
   await tab.button('Dismiss').waitFor();
   await tab.open('transaction', held);

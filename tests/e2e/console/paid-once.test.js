@@ -70,10 +70,10 @@ test('a payout is booked after its cancellation, and a part of it returns', asyn
 
   await tab.open('attention', { queue: 'payments-to-check' });
   await tab.see('Given back, but perhaps paid out', row('other:cancel'));
-  await tab.see('Paid out despite a lock or an ended hold', row('out:confirm'));
+  await tab.see('Paid out despite a lock, a stop or an ended hold', row('out:confirm'));
   await tab.look('payments-to-check');
   await tab.open('month-end', { month: new Date().toISOString().slice(0, 7), tz: 'UTC' });
-  await tab.see('Withdrawals given back, but perhaps paid out1Payouts despite a lock or an ended hold1', tab.card('Still open'));
+  await tab.see('Withdrawals given back, but perhaps paid out1Payouts despite a lock, a stop or an ended hold1', tab.card('Still open'));
   await tab.look('month-end-open');
 });
 

@@ -105,6 +105,12 @@ try {
   await operator.card('Totals').waitFor();
   await operator.loaded();
   await save(operator.page, 'payments');
+
+  await cluster.ok('operator', 'PATCH', '/v1/currencies/EUR', { max_loss: '20000' });
+  for (let n = 0; n < 60; n++) await playRound('player-1000', 1, 200 + int(600), 'lucky-lantern');
+  await cluster.ok('operator', 'GET', '/v1/reports/ggr'); // the node judges when it commits its reports
+  await operator.open('overview');
+  await save(operator.page, 'losing', { clip: { x: 0, y: 0, width: 1366, height: 330 } });
 } finally {
   await Promise.all([browser.close(), cluster.stop()]);
 }

@@ -186,7 +186,7 @@ test('an agent’s pages are accessible, fit a phone and use plain words', async
 
 test('an operator’s pages are accessible, fit a phone and use plain words', async () => {
   const pages = [
-    ['providers'], ['cluster'], ['staff'], ['keys'], ['audit'],
+    ['providers'], ['stops'], ['cluster'], ['staff'], ['keys'], ['audit'],
     ['provider', { id: 'hub88' }],
     ['gateway', { id: 'stripe' }],
     ['person', { id: (await cluster.ok('platform', 'GET', '/v1/whoami')).principal }],

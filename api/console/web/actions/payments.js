@@ -111,6 +111,7 @@ export const confirmWithdrawal = async (hold) => perform({
     ...NOT_SHARED,
     hold_closed: 'This withdrawal is no longer pending, so do not pay it out. If it has been paid, tell a supervisor.',
     idempotency_conflict: `This withdrawal was already confirmed with another amount. ${CHECK_FIRST}`,
+    payouts_stopped: 'Payouts are stopped, or the gateway is disabled, so do not pay this out. Confirm the withdrawal once an operator has allowed payouts again.',
     player_frozen: 'The player is frozen, so do not pay this out. Confirm the withdrawal after the freeze.',
     withdrawals_locked: 'The player’s withdrawals are locked, so do not pay this out. Confirm the withdrawal once they are unlocked.',
     player_in_debt: 'The player has a debt, as after a chargeback. Do not pay this out. The amount ' +
@@ -172,8 +173,8 @@ export const cancelWithdrawal = async (hold) => perform({
  */
 export const reportPayout = (hold) => perform({
   title: 'Book as paid',
-  effect: 'For money that the gateway has already paid out. It is booked even under a lock or a ' +
-    'freeze. What the player has spent since the hold ended becomes debt.',
+  effect: 'For money that the gateway has already paid out. It is booked even under a lock, a ' +
+    'freeze or a stop. What the player has spent since the hold ended becomes debt.',
   success: 'Payout booked.',
   errors: NOT_SHARED,
   danger: true,

@@ -1,10 +1,12 @@
-// Creates currencies, rule sets and game weights. They need an operator, and can never be changed.
+// Creates currencies, rule sets and game weights. They need an operator. Only a currency's ceilings can be changed.
 /** @import {Child} from '../lib/dom.js' */
-/** @import {GameWeights, Limit, Params, RuleSet} from '../lib/types.js' */
-import { editableAmount, parseAmount } from '../lib/amount.js';
+/** @import {Currency, GameWeights, Limit, Params, RuleSet} from '../lib/types.js' */
+import { editableAmount, formatMoney, isZero, parseAmount, toUnits } from '../lib/amount.js';
+import { path } from '../lib/api.js';
 import { currencyCodes, principalIds } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { ruleSetFacts, weightFacts } from '../lib/setup.js';
+import { hasStops } from '../lib/stops.js';
 import { perform } from '../ui/dialog.js';
 import { NAME_PATTERN, amountField, checkbox, field, input, labelled, select } from '../ui/form.js';
 import { repeated, rowsOf } from '../ui/repeated.js';
@@ -24,23 +26,75 @@ const number = (name, max, value, attrs = { required: true }) =>
 const nameField = () => field('Name', input('id', { required: true, pattern: NAME_PATTERN }),
   'Up to 64 letters, digits and . _ : - without spaces.');
 
-export const createCurrency = () => perform({
-  title: 'Create currency',
-  effect: 'A currency can never be changed or removed.',
-  success: 'Currency created.',
-  errors: { already_exists: 'This currency exists already.' },
-  fields: div('fields',
-    field('Code', input('code', { required: true, pattern: '[\\w.:\\-]{1,12}', placeholder: 'USD' }),
-      'As providers send it. Capital letters matter.'),
-    field('Decimal places', number('scale', 9, 5), 'Providers send up to 5 for euros, and 8 for bitcoin.')),
-  async prepare({ code, scale }) {
-    const twin = (await currencyCodes()).find((each) => each.toLowerCase() === code.toLowerCase());
-    if (twin === code) throw new Error('This currency exists already.');
-    return {
-      call: { method: 'POST', path: '/currencies', body: { code, scale: Number(scale) } },
-      facts: [['Code', code], ['Decimal places', scale]],
-      warnings: twin ? [`${twin} exists already. ${code} would be a separate currency.`] : [],
-    };
+/** @type {{name: 'max_win' | 'max_loss', title: string, hint: string, risk: string}[]} */
+const CEILINGS = [
+  { name: 'max_win', title: 'Maximum win', hint: 'A larger win is held for review.',
+    risk: 'Without a maximum win, no win is held for its size alone.' },
+  { name: 'max_loss', title: 'Maximum daily loss', hint: 'Wins are held once a provider has paid this much more than it has taken since midnight UTC.',
+    risk: 'Without a maximum daily loss, a broken game or a leaked key can pay any amount.' },
+];
+
+/** @param {Partial<Currency>} currency */
+const ceilingFields = (currency) => div('fields', CEILINGS.map(({ name, title, hint }) =>
+  field(title, input(name, { inputmode: 'decimal', placeholder: 'No ceiling', value: currency[name] && editableAmount(currency[name]) }), hint)));
+
+/**
+ * Only the ceilings that differ from the currency's, so that a colleague's change of the other one stands.
+ * @param {Params} values
+ * @param {Partial<Currency> & {code: string}} currency
+ */
+function changedCeilings(values, currency) {
+  const wanted = CEILINGS.map((each) => ({ ...each, amount: values[each.name] ? parseAmount(values[each.name]) : undefined }));
+  if (wanted.some(({ name, amount }) => name === 'max_loss' && amount && isZero(amount))) {
+    throw new Error('The maximum daily loss cannot be zero. To hold every win, set a stop.');
+  }
+  const unitsOf = (/** @type {string=} */ amount) => amount && toUnits(amount);
+  const changed = wanted.filter(({ name, amount }) => unitsOf(amount) !== unitsOf(currency[name]));
+  return {
+    body: Object.fromEntries(changed.map(({ name, amount }) => [name, amount ?? 'none'])),
+    facts: changed.map(({ title, amount }) => /** @type {[string, string]} */ ([title, amount ? formatMoney(amount, currency.code) : 'No ceiling'])),
+    warnings: wanted.filter(({ amount }) => !amount).map(({ risk }) => risk),
+  };
+}
+
+export async function createCurrency() {
+  const hasCeilings = await hasStops();
+  return perform({
+    title: 'Create currency',
+    effect: 'A currency can never be removed, and its code and decimal places can never be changed.',
+    success: 'Currency created.',
+    errors: { already_exists: 'This currency exists already.' },
+    fields: [
+      div('fields',
+        field('Code', input('code', { required: true, pattern: '[\\w.:\\-]{1,12}', placeholder: 'USD' }),
+          'As providers send it. Capital letters matter.'),
+        field('Decimal places', number('scale', 9, 5), 'Providers send up to 5 for euros, and 8 for bitcoin.')),
+      hasCeilings && ceilingFields({}),
+    ],
+    async prepare({ code, scale, ...values }) {
+      const twin = (await currencyCodes()).find((each) => each.toLowerCase() === code.toLowerCase());
+      if (twin === code) throw new Error('This currency exists already.');
+      const { body, facts, warnings } = changedCeilings(values, { code });
+      return {
+        call: { method: 'POST', path: '/currencies', body: { code, scale: Number(scale), ...body } },
+        facts: [['Code', code], ['Decimal places', scale], ...facts],
+        warnings: [...twin ? [`${twin} exists already. ${code} would be a separate currency.`] : [], ...hasCeilings ? warnings : []],
+      };
+    },
+  });
+}
+
+/** @param {Currency} currency */
+export const editCeilings = (currency) => perform({
+  title: 'Change ceilings',
+  effect: `They apply at once to each provider that has no ceiling of its own for ${currency.code}, and each shard allows the whole amount. ` +
+    'Today’s earlier losses count. Wins that are held already stay held.',
+  success: 'Ceilings changed.',
+  fields: ceilingFields(currency),
+  prepare(values) {
+    const { body, facts, warnings } = changedCeilings(values, currency);
+    if (facts.length === 0) throw new Error('Nothing has been changed.');
+    return { call: { method: 'PATCH', path: path`/currencies/${currency.code}`, body }, facts: [['Currency', currency.code], ...facts], warnings };
   },
 });
 

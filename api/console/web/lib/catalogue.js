@@ -1,5 +1,5 @@
 // The short lists that several pages offer as choices.
-/** @import {DialectInfo, Game, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
+/** @import {Currency, DialectInfo, Game, Key, Kind, Params, Preset, Principal, Shard} from './types.js' */
 import { fitsPath, get, path } from './api.js';
 import { readCluster } from './health.js';
 
@@ -8,6 +8,9 @@ import { readCluster } from './health.js';
  * @returns {Promise<Params[]>}
  */
 const list = async (name) => (await get(`/${name}`, { limit: 1000 }))[name.replace('-', '_')];
+
+/** @returns {Promise<Currency[]>} */
+export const listCurrencies = async () => (await get('/currencies', { limit: 1000 })).currencies;
 
 export const currencyCodes = async () => (await list('currencies')).map(({ code }) => code);
 

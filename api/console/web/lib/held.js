@@ -17,6 +17,9 @@ const CAUSES = {
   bet_unknown: 'It came before its bet during a bonus, and only that bet can tell how much of it is cash.',
   duplicate_player: 'Another copy of this player paid its stake from a bonus.',
   fee: 'It may return a fee that was never taken.',
+  currency: 'The provider may not use this currency, and took no stake in it for this win. Its key may have leaked.',
+  stopped: 'Staff had stopped the wins of its game or provider.',
+  max_loss: 'It would have taken the provider’s loss of that day above its maximum daily loss.',
 };
 
 /** The causes of a win whose play has two versions. All but the first are from below feature level 11. */
@@ -27,7 +30,7 @@ const FORMER_CAUSES = {
   corrects_void: 'It corrects a win that staff have voided.',
   settle: 'Staff may have paid it already, as a missing win.',
   free_spins: 'The bonus of these free spins had converted, or is in another currency.',
-  max_win: 'It was above the provider’s maximum.',
+  max_win: 'It was above the provider’s maximum, or the currency’s.',
 };
 
 /**

@@ -9,7 +9,7 @@ export const SCOPES = {
   players: 'Freeze, limit, exclude and close players',
   sessions: 'Set passwords and open sessions as a player',
   payments: 'Book deposits, withdrawals, refunds and chargebacks',
-  disputes: 'Pay missing wins, release and void',
+  disputes: 'Pay missing wins, release and void, and set stops',
   corrections: 'Post corrections and resolve reconciliations',
   bonuses: 'Grant free spins and bonuses',
   imports: 'Import players and balances',

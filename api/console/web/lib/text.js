@@ -14,6 +14,7 @@ const LABELS = new Map(Object.entries({
   hold_closed: 'No longer pending',
   id: 'ID',
   kept_event_dismiss: 'Dismissal of a gateway event',
+  max_loss_reached: 'Too many stakes returned today',
   ngr: 'NGR',
   payout_thirdparty: 'Payout failed',
   rejected_chargeback: 'Chargeback that was not booked',
@@ -39,7 +40,7 @@ const LABELS = new Map(Object.entries({
   win_without_stake: 'Win paid without its stake',
   withdrawal_cancel: 'Withdrawal cancellation',
   withdrawal_confirm: 'Withdrawal confirmation',
-  withdrawal_forced: 'Paid out despite a lock or an ended hold',
+  withdrawal_forced: 'Paid out despite a lock, a stop or an ended hold',
   withdrawal_in_doubt: 'Given back, but perhaps paid out',
   withdrawal_return: 'Returned payout',
 }));

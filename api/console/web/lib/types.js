@@ -22,6 +22,7 @@
  * @typedef {Omit<Schemas['Caller'], 'scopes'> & Rights} Caller
  * @typedef {Schemas['Cluster']} Cluster
  * @typedef {RequestCounts['principals'][number]} Counts
+ * @typedef {Schemas['Currency']} Currency
  * @typedef {Schemas['Dialects']['dialects'][number]} DialectInfo
  * @typedef {Schemas['Difference']} Difference
  * @typedef {Schemas['Effect']} Effect
@@ -36,6 +37,9 @@
  * @typedef {Schemas['KeptEvent']} KeptEvent
  * @typedef {Schemas['Key']} Key
  * @typedef {Schemas['Limit']} Limit
+ * @typedef {Schemas['LosingProvider']} Losing
+ * @typedef {Schemas['Loss']} Loss
+ * @typedef {Schemas['Losses']} Losses
  * @typedef {Schemas['SearchResults']} Matches
  * @typedef {Schemas['Member']} Member
  * @typedef {Schemas['Note']} Note
@@ -64,6 +68,8 @@
  * @typedef {Schemas['Shard']} Shard
  * @typedef {Pick<Player, 'status' | 'until' | 'return_wait_s' | 'returns_at' | 'next_status' | 'next_until'> &
  *   Pick<PlayerEvent, 'lapses'>} Status
+ * @typedef {Replace<Schemas['Stop'], 'what', string>} Stop
+ * @typedef {Replace<Schemas['Stops'], 'stops', Stop[]>} StopsAnswer
  * @typedef {Schemas['Unallocated']} Unallocated
  * @typedef {Schemas['Audit']} Verification
  * @typedef {Schemas['Voids'][number]} VoidedWin

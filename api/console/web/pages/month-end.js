@@ -36,7 +36,7 @@ const ITEMS_TO_CHECK = [['win_with_settle', 'Wins kept beside a missing win'],
   ['rollback_after_win', 'Stakes returned while their win stands'],
   ['win_without_stake', 'Wins paid without their stake'], ['rejected_win', 'Wins rejected for good'],
   ['withdrawal_in_doubt', 'Withdrawals given back, but perhaps paid out'],
-  ['withdrawal_forced', 'Payouts despite a lock or an ended hold'],
+  ['withdrawal_forced', 'Payouts despite a lock, a stop or an ended hold'],
   ['rejected_chargeback', 'Chargebacks that were not booked'], ['rejected_deposit', 'Deposits paid, but rejected'],
   ['rejected_refund', 'Refunds paid, but rejected']];
 

@@ -19,6 +19,7 @@ import { rememberedSegmentFields, rememberedSegments, segmentLink, segmentNotice
 import { button, card, empty, money, muted, pageHeader, stats } from '../ui/widgets.js';
 import { QUEUES } from './attention.js';
 import { failingRows } from './failing.js';
+import { losingNotices } from './stops.js';
 
 const DAYS = 30;
 const HOUR_MS = 3_600_000;
@@ -200,7 +201,7 @@ function liveTransactions(shards, shardChoice) {
 /** @param {Params} params */
 export function overviewPage(params) {
   const read = () => Promise.all([rankedCurrencies(rememberedSegments(params)), listShards()]);
-  return load(read, ([currencies, shards]) => {
+  const overview = load(read, ([currencies, shards]) => {
     const currency = params.currency ?? currencies[0] ?? '';
     const everyShard = shards.length ? shards.map(({ id }) => id) : [undefined];
 
@@ -226,4 +227,5 @@ export function overviewPage(params) {
         switcher('shard', [['', 'All shards'], ...shardOptions(shards)], params.shard)),
     ];
   });
+  return [losingNotices(), overview];
 }

@@ -6,10 +6,12 @@ import {
   acceptSilentLosses, addPrincipal, dialectName, editPolicies, endOverlap, policyFacts,
   rotateCredential, togglePrincipal,
 } from '../actions/provider.js';
+import { setStop, stopButton } from '../actions/stops.js';
 import { fitsPath, get, path } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
+import { hasStops } from '../lib/stops.js';
 import { formatCount, label, plural } from '../lib/text.js';
 import { addDays, endOfDay, formatTime, today, zone } from '../lib/time.js';
 import { idLink } from '../ui/links.js';
@@ -21,6 +23,7 @@ import {
 import { EVERY_MS, failureText, readCounts } from './failing.js';
 import { keyList } from './keys.js';
 import { refusedList, unansweredNotice } from './refused.js';
+import { lossCard } from './stops.js';
 
 const [SAMPLE_DAYS, SAMPLE_BETS_MIN, SAMPLE_ROUNDS_MAX] = [30, 20, 500];
 const DAY_MS = 86_400_000;
@@ -28,7 +31,7 @@ const DAY_MS = 86_400_000;
 /** @type {['booked' | 'declined' | 'refused' | 'doubtful', string][]} */
 const RESULTS = [
   ['booked', 'Succeeded'],
-  ['declined', 'Funds, limit or status'],
+  ['declined', 'Funds, limit, status or stop'],
   ['refused', 'Not the player’s fault'],
   ['doubtful', 'Wrong secret, or no effect'],
 ];
@@ -133,7 +136,7 @@ export function providersPage() {
     card('Payment gateways', principalList('gateway', counts)),
     load(counts, (all) => [
       unansweredNotice(all.unanswered ?? [], 'Transactions'),
-      h('p', 'muted', resultsNote(all), ' A declined one has a cause that is the player’s, such as funds, and a refused one has another. ',
+      h('p', 'muted', resultsNote(all), ' A declined one met a stop or has a cause that is the player’s, such as funds. A refused one has another cause. ',
         'A doubtful one has a wrong secret, is a failed read, or is a gateway’s event that reached no player.'),
     ], EVERY_MS),
   ];
@@ -213,8 +216,9 @@ function silentLossesOffer(provider, action) {
 /**
  * @param {Principal} principal
  * @param {Params} params
+ * @param {boolean} canStop The feature level has ceilings and stops.
  */
-function principalPage(principal, params) {
+function principalPage(principal, params, canStop) {
   const { id, dialect, disabled } = principal;
   /** @type {(text: string, run: (p: Principal) => unknown, classes?: string) => Node | false} */
   const action = (text, run, classes = 'small') =>
@@ -224,7 +228,10 @@ function principalPage(principal, params) {
     pageHeader(id, {
       above: h('a', { href: href('providers') }, 'Providers'),
       beside: status,
-      actions: action(disabled ? 'Enable' : 'Disable', togglePrincipal, disabled ? '' : 'danger'),
+      actions: [
+        canStop && stopButton('Set stop', () => setStop({ [principal.role]: id })),
+        action(disabled ? 'Enable' : 'Disable', () => togglePrincipal(principal, canStop), disabled ? '' : 'danger'),
+      ],
     }),
     dialect?.overlap_until && notice('info',
       `The old credential works until ${formatTime(dialect.overlap_until)}.`,
@@ -232,21 +239,24 @@ function principalPage(principal, params) {
     principal.role === 'provider' && !principal.silent_losses &&
       silentLossesOffer(id, action('Treat them as lost', acceptSilentLosses)),
     div('card', traffic(principal, status)),
+    canStop && principal.role === 'provider' && lossCard(id),
     card('Refused requests', refusedList(principal, params)),
     div('columns halves',
       card('Connection', connection(principal), dialect && [
         principal.role === 'provider' && action('Set up launches', editLaunch),
         action('Rotate credential', rotateCredential),
       ]),
-      card('Policies', facts(policyFacts(principal)), action('Edit policies', editPolicies))),
+      card('Policies', facts(policyFacts(principal)), action('Edit policies', () => editPolicies(principal, canStop)))),
     can('audit') && card('API keys', keyList(principal), action('Create key', createKey)),
   ];
 }
 
-/** @param {Params} params */
-export const providerPage = (params) =>
-  load(() => get(path`/providers/${params.id}`), (principal) => principalPage(principal, params));
+/**
+ * @param {Kind} kind
+ * @returns {(params: Params) => HTMLElement}
+ */
+const pageOf = (kind) => (params) => load(() => Promise.all([get(path`/${kind}s/${params.id}`), hasStops()]),
+  ([principal, canStop]) => principalPage(principal, params, canStop));
 
-/** @param {Params} params */
-export const gatewayPage = (params) =>
-  load(() => get(path`/gateways/${params.id}`), (principal) => principalPage(principal, params));
+export const providerPage = pageOf('provider');
+export const gatewayPage = pageOf('gateway');

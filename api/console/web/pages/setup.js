@@ -1,30 +1,36 @@
 // Currencies, rule sets, game weights and rates. Everyone can read them, and operators add to them.
 /** @import {Child} from '../lib/dom.js' */
-/** @import {GameWeights, Params, RuleSet} from '../lib/types.js' */
-import { createCurrency, createRuleSet, createWeights } from '../actions/setup.js';
+/** @import {Currency, GameWeights, Params, RuleSet} from '../lib/types.js' */
+import { createCurrency, createRuleSet, createWeights, editCeilings } from '../actions/setup.js';
 import { getSome } from '../lib/api.js';
 import { div } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { ruleSetFacts, weightFacts } from '../lib/setup.js';
+import { hasStops } from '../lib/stops.js';
 import { label, plural } from '../lib/text.js';
 import { inform } from '../ui/dialog.js';
-import { paged } from '../ui/load.js';
+import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { button, card, clipped, empty, facts, pageHeader, tabs } from '../ui/widgets.js';
 import { ratesSection, setRateButton } from './rates.js';
+import { ceilingCell } from './stops.js';
 
 /** @param {() => unknown} create */
 const copyButton = (create) => can('operate') && button('Copy', create, 'small');
 
-/** @param {{code: string, scale: number}[]} currencies */
-const currencyTable = (currencies) =>
+/** @param {Currency[]} currencies */
+const currencyTable = (currencies) => load(hasStops, (hasCeilings) =>
   div('card', table(currencies, [
     { title: 'Currency', cell: ({ code }) => code },
     { title: 'Decimal places', cell: ({ scale }) => scale, class: 'num' },
     { title: 'Smallest amount', class: 'num',
       cell: ({ scale }) => (scale === 0 ? '1' : `0.${'1'.padStart(scale, '0')}`) },
-  ], empty('No currencies', 'Money needs one before it can move.', 'settings')));
+    hasCeilings && { title: 'Maximum win', cell: (each) => ceilingCell(each.max_win, each.code), class: 'num' },
+    hasCeilings && { title: 'Maximum daily loss', cell: (each) => ceilingCell(each.max_loss, each.code), class: 'num' },
+    hasCeilings && can('operate') &&
+      { title: '', cell: (each) => button('Change ceilings', () => editCeilings(each), 'small'), class: 'actions' },
+  ], empty('No currencies', 'Money needs one before it can move.', 'settings'), { stacked: hasCeilings })));
 
 /** @param {RuleSet[]} sets */
 const ruleSetCards = (sets) => sets.length === 0
@@ -67,7 +73,7 @@ export function setupPage(params) {
   }
   return [
     pageHeader('Setup', {
-      below: 'Only an operator can add to this list. Nothing in it can be changed or removed.',
+      below: 'Only an operator can add to this list. Nothing in it can be removed, and only a currency’s ceilings can be changed.',
       actions: can('operate') && button(section.action, section.create, 'primary'),
     }),
     sections,

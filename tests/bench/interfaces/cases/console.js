@@ -16,6 +16,7 @@ export default [
   page('reconciliation', { shows: 'acme' }),
   page('month-end', { shows: 'EUR' }),
   page('providers', { shows: 'studio0' }),
+  page('stops', { shows: 'studio0' }),
   page('setup', { shows: 'USD' }),
   page('cluster', { shows: '127.0.0.1' }),
   page('staff', { shows: 'boss' }),
