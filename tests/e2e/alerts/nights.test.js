@@ -121,7 +121,7 @@ test("a game's bug pages before its ceiling, costs no more than that, and one co
   assert.deepEqual(others.map(({ alertname, severity, what, principal, game }) => [alertname, severity, what, principal, game]).sort(),
     ['bets', 'wins'].map((what) => ['FlorinStopActive', 'warn', what, 'buggy', GAME]));
   for (const player of PLAYERS.slice(0, 2)) {
-    assert.equal((await post('buggy', 'bets', money(player, 1, { game: 'dice' }))).status, 201);
+    await home.ok('buggy', 'POST', '/v1/bets', money(player, 1, { game: 'dice' }));
     assert.equal((await post('buggy', 'wins', money(player, 0.5, { game: GAME }))).body.held, true);
   }
 });
