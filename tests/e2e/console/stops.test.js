@@ -91,7 +91,7 @@ test('a stop of payouts reaches an open page, and a misspelled game gets a warni
   await operator.perform('Set stop', { Reason });
   await anna.see('Payouts are stopped for the gateway bank.', banner(anna));
   await anna.open('transaction', { id: withdrawal, gateway: 'bank', player: 'alice' });
-  await anna.prepare('Confirm payout', {});
+  await anna.prepare('Confirm withdrawal', { Reason });
   await anna.see('Payouts are stopped', anna.dialog);
   anna.assertNoErrors(/status of 422/);
 

@@ -227,5 +227,5 @@ export function overviewPage(params) {
         switcher('shard', [['', 'All shards'], ...shardOptions(shards)], params.shard)),
     ];
   });
-  return [losingNotices(), overview];
+  return div('slot', losingNotices(), overview);
 }
