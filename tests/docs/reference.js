@@ -72,6 +72,15 @@ async function exportMetrics(cluster) {
   return readFileSync(cluster.path('warehouse.prom'), 'utf8');
 }
 
+/** Five holds for max_loss give the provider `demo` a series of florin_provider_losing. */
+async function makeLosing(site) {
+  await site.addPlayer('winner', 'home');
+  await site.home.ctlOk('currency', 'set', 'EUR', '--max-loss', '1');
+  for (let n = 0; n < 5; n++) {
+    await site.home.ok('provider', 'POST', '/v1/wins', { id: `win-${n}`, player: 'winner', currency: 'EUR', amount: '2', game: 'book' });
+  }
+}
+
 /** The metrics of a leader that has a peer, a second shard, both certificates and a provider's request. */
 async function scrape() {
   const cluster = await createCluster({ nodes: 2 });
@@ -99,11 +108,14 @@ async function scrape() {
     const published = readFileSync(cluster.path('hook/publish.prom'), 'utf8');
     const exported = await exportMetrics(cluster);
     await cluster.ctlOk('gateway', 'disable', 'bank');
+    await cluster.ctlOk('stop', 'payouts', '--all', '--reason', 'Sample');
+    await makeLosing(site);
     return await waitFor("the leader's metrics", async () => {
       const leader = await cluster.leader();
       await leader.request('provider', 'GET', '/v1/players/nobody/balances');
+      await leader.request('auditor', 'GET', '/v1/reports/ggr'); // the node judges when it commits its reports
       const { text } = await leader.request(null, 'GET', '/metrics');
-      const wanted = [/^florin_leader 1/m, /provider="demo"/, /principal="bank"/, /remote_shard="s2"/];
+      const wanted = [/^florin_leader 1/m, /provider="demo"/, /principal="bank"/, /remote_shard="s2"/, /what="payouts"/, /game="book"/];
       return wanted.every((pattern) => pattern.test(text)) && text + published + exported;
     });
   } finally {

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
 import { addStaff } from '../staff/support.js';
-import { moneyOf } from '../support/money.js';
+import { DAY_MS, moneyOf } from '../support/money.js';
+import { waitFor } from '../support/util.js';
 import { openDesk, Reason } from './desk.js';
 import { openTab } from './support.js';
 
@@ -45,6 +46,7 @@ test('a provider has a ceiling of its own, and its loss shows against it', async
   await operator.page.keyboard.press('Escape');
   await operator.perform('Edit policies', { 'Maximum daily loss (EUR)': '1000', Currencies: 'EUR' });
   await operator.see('Maximum daily loss1,000.00 EUR', operator.card('Policies'));
+  await waitFor('a minute without midnight, at which a loss begins again', () => Date.now() % DAY_MS < DAY_MS - 60_000);
   await play('bets', 'alice', '100', { game: 'Book of Gold' });
   await play('wins', 'alice', '900', { game: 'Book of Gold' });
   await operator.open('provider', { id: 'demo' });
@@ -58,7 +60,7 @@ test('two clicks on the first screen stop the losing game', async () => {
   await read('reports/ggr'); // the node judges when it commits its reports
   await anna.open('overview');
   const alarm = anna.main.getByRole('alert');
-  await anna.see(/demo pays far more than usual.*4,300\.00 EUR.*The game Book of Gold has lost most/, alarm);
+  await anna.see(/demo pays far more than usual, most of it in the game Book of Gold.*4,300\.00 EUR/, alarm);
   await anna.onBothScreens(async (width) => assert.deepEqual(await anna.outOfView(alarm), [], `${width} px`));
   await anna.look('overview-losing');
   await anna.lookNarrow('overview-losing');

@@ -19,7 +19,7 @@ const ALL = '*';
 /** @type {Params} */
 const STOPPING = {
   wins: 'Every win is held until staff release or void it.',
-  bets: 'New bets and free spins are rejected. Rounds that have begun still get their wins and refunds.',
+  bets: 'New bets and free spins are rejected. The provider can still end the rounds that have begun.',
   payouts: 'Withdrawals can be neither requested nor confirmed. A payout that a gateway has made already is booked, and listed in Payments to check.',
 };
 

@@ -22,17 +22,22 @@ export function subjectText({ what, provider, game, gateway }) {
 /** @param {string} text */
 export const capitalized = (text) => text.charAt(0).toUpperCase() + text.slice(1);
 
+/** @param {Stop} stop */
+const narrowness = ({ provider, gateway, game }) => [provider ?? gateway, game].filter(Boolean).length;
+
+/** @param {Stop[]} stops The widest come first, and among those the newest. */
+export const byReach = (stops) => stops.toSorted((a, b) => narrowness(a) - narrowness(b) || b.since.localeCompare(a.since));
+
 /**
  * One sentence for each subject, such as "Bets and wins are stopped for all providers."
  * @param {Stop[]} stops
  */
-export const stopSentences = (stops) => [...Map.groupBy(stops, subjectText)].map(([subject, own]) =>
+export const stopSentences = (stops) => [...Map.groupBy(byReach(stops), subjectText)].map(([subject, own]) =>
   `${capitalized(own.map(({ what }) => what).sort().join(' and '))} are stopped for ${subject}.`);
 
 /** @param {Losing} losing */
-export const losingText = ({ game, loss, currency, shard }) =>
-  `Its wins less its stakes are ${formatMoney(loss, currency)} in the last 15 to 30 minutes${shard ? ` on shard ${shard}` : ''}, with held wins.${
-    game ? ` The game ${game} has lost most.` : ''}`;
+export const losingText = ({ loss, currency, shard }) =>
+  `Wins less stakes in the last 15 to 30 minutes${shard ? `, on shard ${shard}` : ''}: ${formatMoney(loss, currency)}. Held wins count.`;
 
 /**
  * @param {Losing} losing

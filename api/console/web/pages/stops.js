@@ -6,7 +6,7 @@ import { get } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { can } from '../lib/session.js';
-import { capitalized, hasStops, isStopped, losingText, readStops, subjectText } from '../lib/stops.js';
+import { byReach, capitalized, hasStops, isStopped, losingText, readStops, subjectText } from '../lib/stops.js';
 import { idLink } from '../ui/links.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
@@ -26,12 +26,14 @@ async function readLosing() {
 
 /** @param {Awaited<ReturnType<typeof readLosing>>[number]} losing */
 function losingNotice(losing) {
-  const title = h('strong', {}, h('a', { href: href('provider', { id: losing.provider }) }, losing.provider), ' pays far more than usual.');
-  if (losing.isStopped) {
-    return notice('warn', [title, ' ', losingText(losing)], h('a', { href: href('attention', { queue: 'held-wins' }) }, 'Review held wins'));
-  }
-  return notice('bad', [title, ' ', losingText(losing)],
-    losing.canStop && stopButton(stopLosingTitle(losing), () => stopLosing(losing), 'primary danger'));
+  const { provider, game } = losing;
+  const text = [
+    h('strong', {}, h('a', { href: href('provider', { id: provider }) }, provider), ' pays far more than usual',
+      game && [', most of it in the game ', h('bdi', {}, game)], '.'),
+    div('detail', losingText(losing)),
+  ];
+  if (losing.isStopped) return notice('warn', text, h('a', { href: href('attention', { queue: 'held-wins' }) }, 'Review held wins'));
+  return notice('bad', text, losing.canStop && stopButton(stopLosingTitle(losing), () => stopLosing(losing), 'primary danger'));
 }
 
 /** Takes no room unless a provider is losing. */
@@ -48,7 +50,7 @@ const liftAction = (stop) => (stop.what === 'bets' || can('operate')
   : can('support') && muted('Only an operator lifts it'));
 
 /** @param {Stop[]} stops */
-const stopTable = (stops) => table(stops, [
+const stopTable = (stops) => table(byReach(stops), [
   { title: 'Stopped', cell: ({ what }) => h('span', 'badge bad', capitalized(what)) },
   { title: 'For', cell: (stop) => h('bdi', {}, capitalized(subjectText(stop))), class: 'wrap' },
   { title: 'Reason', cell: ({ reason }) => h('bdi', {}, reason), class: 'wrap' },

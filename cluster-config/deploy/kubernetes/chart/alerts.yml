@@ -572,13 +572,27 @@ groups:
           summary: "{{ $labels.cluster }} still runs, although another cluster has replaced it."
           runbook: "docs/monitoring/README.md#florinshardreplaced"
 
-      # The nodes decide this (node/reporting/watch.h).
+      # The nodes decide what is losing. The provider chooses a game's name, so the command quotes it.
       - alert: FlorinProviderLosing
         expr: max by (cluster, provider, currency, game) (florin_provider_losing)
         labels: {severity: page}
         annotations:
-          summary: "{{ $labels.provider }} pays far more than ever, most of it in the game '{{ $labels.game }}'."
+          summary: >-
+            {{ $labels.provider }} pays far more {{ $labels.currency }} than usual in {{ $labels.cluster }}
+            {{- if $labels.game }}, most of it in the game {{ $labels.game }}{{ end }}.
+          command: >-
+            florinctl stop bets,wins --provider {{ $labels.provider }}
+            {{- if $labels.game }} --game '{{ reReplaceAll "'" "'\\''" $labels.game }}'{{ end }} --reason 'Pays too much'
           runbook: "docs/monitoring/README.md#florinproviderlosing"
+
+      - alert: FlorinStopActive
+        expr: max by (deployment, what, principal, game) (florin_stop_timestamp_seconds)
+        labels: {severity: warn}
+        annotations:
+          summary: >-
+            Staff have stopped {{ if $labels.principal }}the {{ $labels.what }} of {{ $labels.principal }}
+            {{- else }}all {{ $labels.what }}{{ end }}{{ if $labels.game }} in the game {{ $labels.game }}{{ end }}.
+          runbook: "docs/monitoring/README.md#florinstopactive"
 
       - alert: FlorinWinsHeld
         expr: time() - max by (cluster) (florin_held_win_oldest_timestamp_seconds > 0) > 86400
@@ -643,6 +657,27 @@ groups:
           and on (deployment) count by (deployment) (florin_principals_failing) == count by (deployment) (florin_build_info)
           or (florin:stopped and florin:bookings:today unless on (deployment) florin_build_info)
 
+      # Staff's stops, by each flow that they end. A lifted stop counts for five more minutes.
+      - record: florin:stops
+        expr: |
+          max by (deployment, principal, game, flow) (
+            label_replace(max_over_time(florin_stop_timestamp_seconds{what="bets"}[5m]), "flow", "bet", "", "")
+            or label_replace(max_over_time(florin_stop_timestamp_seconds{what=~"bets|wins"}[5m]), "flow", "win", "", "")
+            or label_replace(max_over_time(florin_stop_timestamp_seconds{what="payouts"}[5m]), "flow", "withdrawal", "", "")
+            or label_replace(max_over_time(florin_stop_timestamp_seconds{what="payouts"}[5m]), "flow", "payout", "", ""))
+
+      # The flows that such a stop explains. One game's stop explains a flow only if that flow has stopped
+      # within an hour of it. Otherwise a retired game would hide its provider's outages for ever.
+      - record: florin:stopped:by_staff
+        expr: |
+          (florin:stopped or florin:idle:1d) and on (deployment, flow) florin:stops{principal=""}
+          or (florin:stopped or florin:idle:1d) and on (deployment, principal, flow) (
+            florin:stops{game=""} or time() - florin:stops < 3600
+            or florin:stops and on (deployment, principal, flow) florin:stopped:by_staff)
+
+      - record: florin:stopped:unexplained
+        expr: florin:stopped unless florin:stopped:by_staff
+
       # The nodes decide what is failing. A principal that has booked nothing for a day is being set up.
       - alert: FlorinPrincipalRefused
         expr: |
@@ -669,12 +704,12 @@ groups:
       - alert: FlorinPrincipalStopped
         expr: |
           (max without (flow) (
-            florin:stopped{flow="bet"} >= 1000 or florin:stopped{flow="deposit",role="gateway"} >= 15
-            or (florin:stopped{flow="bet"} >= 200 or florin:stopped{role="platform"} >= 15) <= on (deployment, principal) group_left
-              4 * sum by (deployment, principal) (increase(florin_transactions_total{result="doubtful"}[5m])))
+            florin:stopped:unexplained{flow="bet"} >= 1000 or florin:stopped:unexplained{flow="deposit",role="gateway"} >= 15
+            or (florin:stopped:unexplained{flow="bet"} >= 200 or florin:stopped:unexplained{role="platform"} >= 15)
+              <= on (deployment, principal) group_left 4 * sum by (deployment, principal) (increase(florin_transactions_total{result="doubtful"}[5m])))
             unless florin:disabled)
-          or (sum by (deployment, role) (florin:stopped{flow="bet"} unless ignoring (flow) florin:disabled) >= 1000
-            unless sum by (deployment, role) (florin:stopped{flow="bet"} unless ignoring (flow) florin:disabled)
+          or (sum by (deployment, role) (florin:stopped:unexplained{flow="bet"} unless ignoring (flow) florin:disabled) >= 1000
+            unless sum by (deployment, role) (florin:stopped:unexplained{flow="bet"} unless ignoring (flow) florin:disabled)
               < 20 * sum by (deployment, role) (florin:bookings:5m{flow="bet"}))
         for: 5m
         labels: {severity: page}
@@ -686,8 +721,8 @@ groups:
 
       - alert: FlorinPrincipalStopped
         expr: |
-          (florin:stopped{role="provider"} >= 200 or florin:stopped{role="gateway"} >= 15
-            or florin:idle:1d and on (deployment) florin_principals_failing)
+          (florin:stopped:unexplained{role="provider"} >= 200 or florin:stopped:unexplained{role="gateway"} >= 15
+            or florin:idle:1d and on (deployment) florin_principals_failing unless florin:stopped:by_staff)
           unless on (deployment, principal) ALERTS{severity="page",alertstate="firing"}
         for: 10m
         labels: {severity: warn}
