@@ -403,7 +403,11 @@ int handle_verify_tables(struct exchange *x)
     writer_key(&x->w, "tables");
     writer_open_list(&x->w);
     for (size_t i = 0; i < TABLE_COUNT; i++) {
-        if (digests[i].name != NULL) {
+        /* Below level 11, florinctl may compare this list with that of a node of 2.0.0. */
+        const bool is_unused =
+            i >= TABLE_STOP && status.feature_level < FEATURE_LEVEL_11 && digests[i].rows == 0;
+
+        if (digests[i].name != NULL && !is_unused) {
             render_hex(digests[i].digest, HASH_BYTES, hex);
             writer_open_map(&x->w);
             writer_put_string(&x->w, "table", digests[i].name);

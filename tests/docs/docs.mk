@@ -20,7 +20,7 @@ docs-test: $(BINARIES) $(SITE) $(FLORIN_DEV) $(COPY_BALANCE) $(NPM_TOOLS) ## run
 	@$(if $(NO_HISTORY),$(call say_skipped,the upgrade runbook))
 	@BUILD=$(BUILD) TEST_JOBS=3 tests/run.sh docs \
 	    tests/docs/unit_file.sh $(wildcard tests/docs/*.test.js) \
-	    "$(RUNBOOKS) $(BUILD) $(INSTALL) secret-box tls haproxy tls" \
+	    "$(RUNBOOKS) $(BUILD) $(INSTALL) install#5-set-the-ceilings secret-box tls haproxy tls" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive#set-up restoring-by-hand#restore reopening second-shard site-loss restoring-by-hand#restore" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) archive#set-up warm-failover#keep-a-cold-standby drill#rehearse-by-hand to-the-standby restoring-by-hand#restore reopening" \
 	    "$(RUNBOOKS) $(BUILD) $(INSTALL) warm-failover#keep-a-warm-standby second-shard second-warm-shard first-site-dies warm-failover#fail-over first-site-returns warm-failover#return-after-a-failover warm-failover#switch-over" \

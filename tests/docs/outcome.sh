@@ -75,6 +75,7 @@ tls)
     done
     for url in ${FLORIN_ENDPOINTS//,/ }; do eventually serves "${url#https://}" pki/api.crt; done
     ;;
+install#5-set-the-ceilings) get /v1/losses '.losses[0] | .loss == "-2.50000" and .max_loss == "250000.00000"' ;;
 secret-box)
     eventually get /v1/secret-box '.consistent and (.keys | length) == 1 and (.nodes | length) == 3'
     ;;

@@ -182,6 +182,7 @@ test('`currency add` takes the ceilings, and says which it has not got', async (
   }
   const { max_win: maxWin, max_loss: maxLoss } = await json('currency set BBB --max-win none --max-loss 8');
   assert.deepEqual([maxWin, maxLoss], [undefined, '8.00']);
+  assert.match(await home.ctlOk('currency', 'list'), /^BBB +2 .*8\.00$/m);
   for (const [line, message] of [
     ['currency set BBB', /give --max-win or --max-loss/],
     ['currency set BBB --max-loss 0', /max_loss.* zero/],

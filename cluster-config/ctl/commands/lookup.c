@@ -64,7 +64,7 @@ static const char *const rule_set_columns[] = {"id",
                                                "max_wagering",
                                                NULL};
 static const char *const weights_columns[] = {"id", "default", NULL};
-static const char *const currency_columns[] = {"code", "scale", NULL};
+static const char *const currency_columns[] = {"code", "scale", "?max_win", "?max_loss", NULL};
 static const char *const session_columns[] = {"id",    "player",    "provider",   "game",
                                               "state", "opened_at", "expires_at", NULL};
 static const char *const found_session_columns[] = {"id",        "player",     "provider",   "game",

@@ -65,7 +65,7 @@ export default [
     api('POST /v1/stops', { body: STOP }), ctl('stop bets,wins --provider demo --game @ --reason Ticket-7')),
   alike({ who: 'operator', given: [stop], shows: '"stops":[]' }, api('POST /v1/stops/{stop}/lift'), ctl('stop lift {stop}')),
   alike({ who: 'operator', given: [stop], cleanUp: liftStops, shows: '"game":"@"' }, api('GET /v1/stops'), ctl('stop list')),
-  alike({ who: 'operator', shows: '"provider":"acme"' }, api('GET /v1/losses'), ctl('provider losses')),
+  alike({ who: 'operator', shows: ['"provider":"studio0"', '"unanswered":[]'] }, api('GET /v1/losses'), ctl('provider losses')),
   alike(makes('rule-sets/@', '"id":"@"'), api('POST /v1/rule-sets', { body: { id: '@' } }), ctl('rule-set add @')),
   alike(makes('game-weights/@', '"default":50'), api('POST /v1/game-weights', { body: { id: '@', default: 50 } }), ctl('game-weights add @ --default 50')),
   alike(makes('providers/@', '"id":"@"'), api('POST /v1/providers', { body: { id: '@' } }), ctl('provider add @')),
