@@ -10,9 +10,5 @@ int handle_note_add(struct exchange *x);
 int handle_note_list(struct exchange *x);
 int handle_note_erase(struct exchange *x);
 int handle_staff_presets(struct exchange *x);
-int handle_stop_set(struct exchange *x);
-int handle_stop_lift(struct exchange *x);
-int handle_stop_list(struct exchange *x);
-int handle_loss_list(struct exchange *x);
 
 #endif

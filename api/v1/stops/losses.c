@@ -6,7 +6,7 @@
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
-#include "api/v1/staff/handlers.h"
+#include "api/v1/stops/handlers.h"
 #include "statemachine/types/stops/stop.h"
 
 struct losses {

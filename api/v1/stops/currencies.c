@@ -3,6 +3,7 @@
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
 #include "api/v1/similar_name.h"
+#include "api/v1/stops/handlers.h"
 
 #define COUNT(table) (sizeof(table) / sizeof *(table))
 #define CEILING_FIELDS                                                                             \

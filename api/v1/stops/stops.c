@@ -10,7 +10,7 @@
 #include "api/v1/handlers.h"
 #include "api/v1/render.h"
 #include "api/v1/reports/consult.h"
-#include "api/v1/staff/handlers.h"
+#include "api/v1/stops/handlers.h"
 #include "consensus/os/system_clock.h"
 #include "statemachine/types/stops/stop.h"
 
