@@ -234,8 +234,8 @@ test('the doctor finds a provider that is restricted to NONE', async () => {
 });
 
 test('the doctor reports a losing provider, with the command that stops its game', async (t) => {
-  const series = ['game="book"', 'game="book"', 'game=""', 'game="a \\"b\\"; c"'].map((game) => `florin_provider_losing{provider="acme",currency="EUR",${game}} 9.00\n`);
-  const proxy = await startProxy(t, home.nodes[0], () => {}, (text) => text + series.join(''));
+  const losing = ['book', undefined, 'a "b"; c'].map((game) => ({ provider: 'acme', currency: 'EUR', game, loss: '9.00' }));
+  const proxy = await startProxy(t, home.nodes[0], (path, body) => void (path === '/v1/losing' && Object.assign(body, { losing })));
   const found = await findings('losing', '--endpoints', proxy);
   assert.deepEqual(found.map(({ severity, text, remedy }) => [severity, text.split('in the game ')[1], remedy.match(/stop bets,wins (.*) --reason/)[1]]), [
     ['problem', 'book', '--provider acme --game book'], ['problem', undefined, '--provider acme'], ['problem', 'a "b"; c', '--provider acme --game GAME'],

@@ -20,7 +20,7 @@
  *    nodes              each node's GET /v1/cluster, with endpoint, clock_offset_seconds and
  *                       metrics
  *    shards             the rows of GET /v1/shards, with seq_a_day_ago
- *    providers, gateways, currencies, keys: the API's lists of those names
+ *    providers, gateways, currencies, keys, losing: the API's lists of those names
  *    stops, losses      likewise, from feature level 11. A stop lacks its reason
  *    losses_unanswered  the shards that `losses` lacks
  *    proposals          of history.h; read only if a currency has no max_loss
