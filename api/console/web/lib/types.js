@@ -22,7 +22,7 @@
  * @typedef {Omit<Schemas['Caller'], 'scopes'> & Rights} Caller
  * @typedef {Schemas['Cluster']} Cluster
  * @typedef {RequestCounts['principals'][number]} Counts
- * @typedef {Schemas['Currency']} Currency
+ * @typedef {Schemas['CurrencyList']['currencies'][number]} Currency
  * @typedef {Schemas['Dialects']['dialects'][number]} DialectInfo
  * @typedef {Schemas['Difference']} Difference
  * @typedef {Schemas['Effect']} Effect
