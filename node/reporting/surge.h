@@ -64,7 +64,7 @@ void surge_reverse(struct surge *s, uint64_t seq, int64_t credit_minor);
 
 /* What the casino's stakes say about the provider and the currency. */
 struct surge_stakes {
-    bool is_known; /* false: the currency is too young to be judged by its surge */
+    bool is_known; /* false: the currency has had too little play for a surge to be judged */
     /* The provider takes stakes, but never has in this currency. It then has no jackpot there, so
      * its largest credit counts too. */
     bool is_foreign;

@@ -9,6 +9,7 @@ import { seededRandom } from '../support/util.js';
 import { launchBrowser, openTab, playDemo } from './support.js';
 
 const DAYS = 30;
+const HALF_HOUR_S = 1800;
 const GAMES = ['lucky-lantern', 'harbour-nights', 'dice'];
 
 const [cluster, browser] = await Promise.all([createCluster({ nodes: 1 }), launchBrowser()]);
@@ -62,6 +63,7 @@ try {
   await cluster.seed();
   await playEarlierDays(clock);
   await playDemo(cluster, 5);
+  await clock.advance(HALF_HOUR_S); // the demo's providers have no history, so their wins can look like a bug
   cluster.keys.support = await addStaff(cluster, 'support', { scopes: ['read', 'players', 'disputes', 'bonuses'] });
   const operator = await openTab(browser, cluster.nodes[0], 'operator');
   await operator.page.setViewportSize({ width: 1366, height: 768 });
@@ -110,7 +112,7 @@ try {
   for (let n = 0; n < 60; n++) await playRound('player-1000', 1, 200 + int(600), 'lucky-lantern');
   await cluster.ok('operator', 'GET', '/v1/reports/ggr'); // the node judges when it commits its reports
   await operator.open('overview');
-  await save(operator.page, 'losing', { clip: { x: 0, y: 0, width: 1366, height: 330 } });
+  await save(operator.page, 'losing', { clip: { x: 0, y: 0, width: 1366, height: 262 } });
 } finally {
   await Promise.all([browser.close(), cluster.stop()]);
 }

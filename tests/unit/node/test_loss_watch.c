@@ -147,6 +147,15 @@ static void test_an_old_ledger_is_judged_at_once_by_its_stakes(void **state)
     assert_int_equal(judge(c), 0);
 }
 
+static void test_a_currency_without_recent_stakes_is_not_judged(void **state)
+{
+    struct casino *c = *state;
+
+    c->now_ms += 28 * DAY;
+    book(c, COMMAND_WIN, 3, 5);
+    assert_int_equal(judge(c), 0);
+}
+
 static void test_names_the_game_that_has_lost_most_in_all_segments(void **state)
 {
     struct casino *c = *state;
@@ -291,6 +300,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(test_an_old_ledger_is_judged_at_once_by_its_stakes),
+        TEST(test_a_currency_without_recent_stakes_is_not_judged),
         TEST(test_names_the_game_that_has_lost_most_in_all_segments),
         TEST(test_a_restart_keeps_the_window_and_the_history),
         TEST(test_staff_void_a_leaked_keys_night_and_the_next_one_pages),
