@@ -15,7 +15,7 @@ static wide_sum amount_of(const json_t *row, const char *column)
     if (money_parse(slice_of(ctl_text(row, column)), &amount, &scale) != 0) {
         return 0;
     }
-    for (; scale < SCALE_MAX; scale++) {
+    for (unsigned places = scale; places < SCALE_MAX; places++) {
         amount *= 10;
     }
     return amount;
