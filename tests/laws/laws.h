@@ -68,6 +68,7 @@ extern const struct law law_undo, law_netting, law_delivery, law_owed, law_prote
     law_allowance, law_wagering, law_win_once, law_payout_once, law_moving_in, law_hold,
     law_correction, law_preview, law_void, law_retake, law_refused_entry, law_renamed_void,
     law_late_rollback, law_revision, law_restriction, law_honest_win, law_rollback_order,
-    law_stakeless_win, law_full_rollback, law_payment_once, law_providers_books, law_report_order;
+    law_stakeless_win, law_full_rollback, law_payment_once, law_providers_books, law_report_order,
+    law_bounded_loss;
 
 #endif

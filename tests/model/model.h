@@ -371,19 +371,20 @@ struct model {
         const struct command *sent; /* NULL while the ledger acts by itself */
         bool previews; /* it will be undone, so it adds no approval and lists no rejection */
         enum command_type type;
-        unsigned flags;         /* of a play */
-        wide_sum stakes_minor;  /* of all bets of an atomic command or play */
-        bool has_new_stake;     /* one of those is above zero, and no repeat */
-        bool has_fees;          /* an atomic command that pays as much as its adjustments take */
-        bool has_credit;        /* ... or has a win or a positive adjustment */
-        bool returns_fees;      /* ... or gives back the fees that its rollbacks' originals paid */
-        bool in_doubt;          /* ... or has a rollback that undoes nothing */
-        bool repeats_rejection; /* it has met one that was recorded earlier */
-        bool has_win;           /* a play */
-        bool pairs;             /* it has met another sender's report of its payment */
-        bool hides_funds;       /* an outcome of it does */
-        bool block_waits;       /* it has set a block during a self-exclusion */
-        bool meets_refusal;     /* an event, under whose id an entry was rejected as rolled_back */
+        unsigned flags;        /* of a play */
+        wide_sum stakes_minor; /* of all bets of an atomic command or play */
+        bool has_new_stake;    /* one of those is above zero, and no repeat */
+        bool has_fees;         /* an atomic command that pays as much as its adjustments take */
+        bool has_credit;       /* ... or has a win or a positive adjustment */
+        bool returns_fees;     /* ... or gives back the fees that its rollbacks' originals paid */
+        bool in_doubt;         /* ... or has a rollback that undoes nothing */
+        wide_sum returnable_minor; /* what is left of struct m_fees's */
+        bool repeats_rejection;    /* it has met one that was recorded earlier */
+        bool has_win;              /* a play */
+        bool pairs;                /* it has met another sender's report of its payment */
+        bool hides_funds;          /* an outcome of it does */
+        bool block_waits;          /* it has set a block during a self-exclusion */
+        bool meets_refusal; /* an event, under whose id an entry was rejected as rolled_back */
         bool has_waiver;
         bool adopts;
         const struct record *rebooks; /* the settle that it books again as held, or NULL */
@@ -583,6 +584,8 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *o)
 void model_end_hold(struct model *m, const struct command *c, struct outcome *o);
 /* The hold that a confirmation or cancellation names, or NULL. */
 struct m_hold *model_named_hold(struct model *m, const struct command *c);
+/* The model knows no stop but that of a disabled gateway. */
+bool model_stops_payouts(struct model *m, struct slice gateway);
 /* After an attempt to confirm: from level 4 on, an open hold then never expires. h may be NULL. */
 void model_keep_hold(struct model *m, const struct command *confirmation, enum verdict verdict);
 void model_create(struct model *m, const struct command *c, struct outcome *o);

@@ -240,6 +240,7 @@ static void close_round_after(struct model *m, const struct command *c)
 struct atomic_run {
     const struct command *c;
     struct m_outcome *out;
+    struct m_fees fees;
     unsigned passed; /* items; the next one was rejected, and the fields below are its */
     struct command item;
     struct deed deed;
@@ -255,11 +256,28 @@ static bool has_adjustment(const struct command *c)
     return found;
 }
 
+/* Notes what the fees' plans need to know of the item that has just been applied. */
+static void note_credit(struct model *m, struct atomic_run *run)
+{
+    const struct record *r = &m->records[m->seq - 1];
+    const struct command any = {.principal = r->principal, .player = r->player};
+    const bool answers_bet = r->held && r->type == COMMAND_WIN &&
+                             (model_stake_of(m, &run->item) != NULL ||
+                              (run->deed.play != NULL && !model_lacks_session(m, &any)));
+
+    run->fees.is_unstaked[run->passed] = r->held && !answers_bet;
+    if (r->type == COMMAND_ADJUST && !run->item.negative && !r->held &&
+        r->amount_minor <= m->call.returnable_minor) {
+        m->call.returnable_minor -= r->amount_minor;
+    }
+}
+
 static bool decide_items(struct model *m, void *context)
 {
     struct atomic_run *run = context;
 
     m->call.play = NULL;
+    m->call.returnable_minor = run->fees.returnable_minor;
     for (const struct command_item *item = run->c->items; item < run->c->items + run->c->n_items;
          item++) {
         if (item->type == COMMAND_ROLLBACK || (m->call.has_credit && has_adjustment(run->c))) {
@@ -276,6 +294,7 @@ static bool decide_items(struct model *m, void *context)
         if (!verdict_is_success(o->verdict)) {
             return false;
         }
+        note_credit(m, run);
     }
     return true;
 }
@@ -300,12 +319,11 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
     struct atomic_run run = {.c = c, .out = out};
     struct outcome *o = &out->outcome;
     struct m_mark mark;
-    struct m_fees fees;
 
     if (seen_before(m, c, out)) {
         return;
     }
-    model_plan_fees(m, c, &fees);
+    model_plan_fees(m, c, &run.fees);
     m->call.stakes_minor = stakes_of(m, c);
     m->call.has_new_stake = m->call.stakes_minor > 0;
     for (unsigned i = 0; i < c->n_items; i++) {
@@ -314,9 +332,22 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
             m->call.has_new_stake = false;
         }
     }
+    const struct m_context call = m->call;
+
     mark = model_try(m);
     begin_items(m, c);
-    if (!model_net(m, c->player, decide_items, &run)) {
+    bool applied = model_net(m, c->player, decide_items, &run);
+
+    if (applied && m->level_11 && has_adjustment(c) &&
+        memchr(run.fees.is_unstaked, true, c->n_items) != NULL) {
+        model_undo(m, mark);
+        m->call = call;
+        model_plan_fees_again(m, c, &run.fees);
+        mark = model_try(m);
+        begin_items(m, c);
+        applied = model_net(m, c->player, decide_items, &run);
+    }
+    if (!applied) {
         struct outcome *refused = &out->items[run.passed];
 
         model_undo(m, mark);
@@ -333,7 +364,7 @@ void model_atomic(struct model *m, const struct command *c, struct m_outcome *ou
         refuse(o, refused, run.passed);
         return;
     }
-    model_note_fees(m, c, &fees);
+    model_note_fees(m, c, &run.fees);
     if (c->close_round) {
         close_round_after(m, c);
     }

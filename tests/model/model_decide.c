@@ -312,6 +312,9 @@ static enum verdict decide_plain(struct model *m, struct deed *d)
     }
     model_held(m, c->player, c->currency, &holds);
     if (c->type == COMMAND_WITHDRAW) {
+        if (model_stops_payouts(m, c->gateway) && !is_resending(m)) {
+            return VERDICT_PAYOUTS_STOPPED;
+        }
         if (m->phase != CLUSTER_OPEN && !c->resent) {
             return VERDICT_CLUSTER_CLOSED;
         }

@@ -155,6 +155,11 @@ static bool may_be_paid(const struct model *m, const struct m_hold *h, const str
            !(cancel->not_paid && cancel->reason.len > 0);
 }
 
+bool model_stops_payouts(struct model *m, struct slice gateway)
+{
+    return m->level_11 && model_principal(m, gateway)->disabled;
+}
+
 static const char *category_of(struct model *m, const struct m_hold *h, const struct command *c,
                                int64_t asked)
 {
@@ -164,7 +169,7 @@ static const char *category_of(struct model *m, const struct m_hold *h, const st
     if (c->paid && !holds_now(m, h)) {
         return h->ended ? "paid_after_cancel" : "paid_after_expiry";
     }
-    if (c->paid && (p->frozen || p->withdrawals_locked)) {
+    if (c->paid && (p->frozen || p->withdrawals_locked || model_stops_payouts(m, h->gateway))) {
         return "paid_under_lock";
     }
     return m->level_6 && tried > (c->type == COMMAND_WITHDRAW_CONFIRM ? asked : 0) ? "in_doubt"
@@ -218,6 +223,11 @@ void model_end_hold(struct model *m, const struct command *c, struct outcome *o)
 
     if (confirms && !c->paid && (p->frozen || p->withdrawals_locked)) {
         model_decline(m, &d, p->frozen ? VERDICT_PLAYER_FROZEN : VERDICT_WITHDRAWALS_LOCKED, o);
+        model_keep_hold(m, c, o->verdict);
+        return;
+    }
+    if (confirms && !c->paid && model_stops_payouts(m, h->gateway)) {
+        model_decline(m, &d, VERDICT_PAYOUTS_STOPPED, o);
         model_keep_hold(m, c, o->verdict);
         return;
     }

@@ -94,9 +94,12 @@ static bool create_command(struct run *r, struct words *w, enum command_type typ
     *c = create(type, w->word[1]);
     if (type == COMMAND_CURRENCY_CREATE) {
         c->scale = (uint8_t)(w->n_command > 2 ? atoi(w->word[2]) : SCALE_DEFAULT);
-    } else if (type == COMMAND_PRINCIPAL_CREATE) {
+        return run_ceilings_of(r, w, 3, c);
+    }
+    if (type == COMMAND_PRINCIPAL_CREATE) {
         return principal_command(r, w, c);
-    } else if (type == COMMAND_KEY_CREATE) {
+    }
+    if (type == COMMAND_KEY_CREATE) {
         if (w->n_command < 4 || role_parse(slice_of(w->word[2]), &c->role) != 0) {
             return run_fail(r, "a key is: key ID ROLE PRINCIPAL");
         }
@@ -178,6 +181,9 @@ bool run_command_of(struct run *r, struct words *w, struct command *c, bool *kno
         {"forfeit", 0, run_forfeit},
         {"expire", 0, run_expire},
         {"weights", 0, run_weights},
+        {"ceilings", 0, run_ceilings},
+        {"stop", 0, run_stop},
+        {"lift", 0, run_lift},
     };
     struct actor by;
     size_t i;

@@ -123,6 +123,12 @@ static bool read_rule(struct run *r, const char *name, const char *value, struct
         c->max_wins[0] = (struct limit_change){.currency = {value, (size_t)(colon - value)}};
         return run_amount(r, colon + 1, &c->max_wins[0].amount);
     }
+    if (strcmp(name, "max_loss") == 0 && colon != NULL) {
+        c->sets |= SET_MAX_LOSSES;
+        c->n_max_losses = 1;
+        c->max_losses[0] = (struct limit_change){.currency = {value, (size_t)(colon - value)}};
+        return run_amount(r, colon + 1, &c->max_losses[0].amount);
+    }
     if (strcmp(name, "require_session") == 0) {
         c->sets |= SET_REQUIRE_SESSION;
         c->require_session = yes;

@@ -196,6 +196,8 @@ bool run_question(struct run *r, struct fixture *f, struct words *w)
         {"approval", 2, run_ask_approval},
         {"reconciliation", 2, run_ask_reconciliation},
         {"kept", 1, run_ask_kept},
+        {"stops", 1, run_ask_stops},
+        {"loss", 3, run_ask_loss},
     };
     size_t i;
 

@@ -17,6 +17,7 @@ struct run {
     char terms[sizeof(struct terms)];        /* encoded, of the last rule set */
     struct bytes payload;                    /* of the last play or payment */
     char row[sizeof "18446744073709551615"]; /* the seq of the last `row=` */
+    char stop_id[ID_MAX + 1];                /* of the last `lift` */
     unsigned level;                          /* now */
     unsigned final_level;                    /* of this pass through the file */
     int final_level_line;                    /* the file's last `level` line, or 0 */
@@ -85,6 +86,16 @@ bool run_check_bonus(struct run *r, const struct outcome *o, const char *what,
                      const char *expected);
 bool run_ask_funds(struct run *r, struct fixture *f, struct words *w);
 bool run_ask_bonus(struct run *r, struct fixture *f, struct words *w);
+
+/* stops.c. run_ceilings_of reads the words from `at` on. A provider without a loss has 0. */
+bool run_ceilings(struct run *r, struct words *w, struct command *c);
+bool run_ceilings_of(struct run *r, const struct words *w, int at, struct command *c);
+bool run_stop(struct run *r, struct words *w, struct command *c);
+bool run_lift(struct run *r, struct words *w, struct command *c);
+bool run_ask_stops(struct run *r, struct fixture *f, struct words *w);
+bool run_ask_loss(struct run *r, struct fixture *f, struct words *w);
+bool run_find_loss(struct run *r, struct fixture *f, const char *provider, const char *currency,
+                   wide_sum *loss_minor, uint8_t *scale);
 
 /* reopening.c */
 bool run_phase(struct run *r, struct words *w, struct command *c);

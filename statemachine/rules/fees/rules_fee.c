@@ -1,9 +1,10 @@
 /* Fees: the negative adjustments of an atomic command that the command's own credits cover (level
- * 3). Credits are wins, returned stakes and positive adjustments. From level 11 a win counts even
- * if it will be held: the player then pays or owes the fee until staff release or void that win.
- * But a held credit that answers no bet covers nothing for a player who could not stake the fee.
- * Otherwise a provider's key could empty any wallet with a win that it knows will be held. For the
- * same reason, a held adjustment returns no bound fee.
+ * 3). Credits are wins, returned stakes and positive adjustments.
+ *
+ * From level 11 a credit covers a fee even if it is held: a win of 60,000 with a tax of 9,000
+ * leaves a debt of 9,000 until staff decide. But a held credit that answers no bet covers no fee
+ * that the player could not stake, and returns no bound fee. Otherwise a provider's key could empty
+ * any wallet with a win that it knows will be held.
  *
  * A negative adjustment normally acts as a bet, so limits and exclusions apply to it. They do not
  * stop a fee, because that would stop its win too. A self-excluded player thus gets 95 from a
@@ -23,6 +24,7 @@
 
 #include "statemachine/rules/fees/request.h"
 #include "statemachine/rules/rules_money.h"
+#include "statemachine/types/staff/effects.h"
 
 /* The running totals of fees_plan for one atomic command. */
 struct call {
@@ -32,7 +34,7 @@ struct call {
     struct fees *fees;
     struct principal provider;
     uint8_t scale;
-    wide_sum adjusted_minor; /* the net of its adjustments, without those above max_win */
+    wide_sum adjusted_minor; /* the net of its adjustments, without those left out */
     wide_sum bound_minor;    /* the fees that are bound to what it rolls back */
     /* The next two leave out held money, and what a later bet of the command has staked. */
     wide_sum credits_minor; /* of wins and returned stakes */
@@ -61,15 +63,41 @@ static bool has_item(const struct command *c, struct slice id)
     return false;
 }
 
-static bool has_voided_fee(const struct state *s, const struct entry_ref *member)
+/* A request's fees can be returned once, so they go with its first win. */
+static wide_sum add_returnable(struct call *call, const struct entry_ref *original,
+                               const struct request_entries *request)
+{
+    wide_sum minor = 0;
+    struct record fee;
+
+    if (request->wins.n == 0 || request->wins.seqs[0] != original->record.seq) {
+        return 0;
+    }
+    for (unsigned i = 0; i < request->fees.n; i++) {
+        TRY(state_record, call->state, request->fees.seqs[i], &fee);
+        minor += fee.amount_minor;
+        if (request->has_held && fee.at_ms / MS_PER_DAY == call->state->clock_ms / MS_PER_DAY) {
+            call->fees->uncounted_minor -= record_credit_to_player(&fee);
+        }
+    }
+    return minor;
+}
+
+static void add_fees_of(struct call *call, const struct entry_ref *original)
 {
     struct request_entries request;
 
-    if (is_legacy(s, LEGACY_VOIDS_KEEP_FEES)) {
-        return false;
+    call->bound_minor += original->transaction.fee_minor;
+    if (is_legacy(call->state, LEGACY_VOIDS_KEEP_FEES)) {
+        return;
     }
-    request_read(s, member, &request);
-    return request.has_voided_fee;
+    request_read(call->state, original, &request);
+    call->fees->in_doubt |= request.has_voided_fee;
+    if (!request.has_voided_fee && !is_legacy(call->state, LEGACY_NO_STOPS)) {
+        const wide_sum minor = add_returnable(call, original, &request);
+
+        call->fees->returnable_minor += MAX(minor, original->transaction.fee_minor);
+    }
 }
 
 static void add_rollback(struct call *call, unsigned i)
@@ -85,8 +113,7 @@ static void add_rollback(struct call *call, unsigned i)
         call->fees->in_doubt = true;
         return;
     }
-    call->fees->in_doubt |= has_voided_fee(call->state, &original);
-    call->bound_minor += original.transaction.fee_minor;
+    add_fees_of(call, &original);
     if (original.record.type == COMMAND_BET) {
         call->fees->credit_minor[i] = rules_stake_paid(call->state, &original);
     }
@@ -112,6 +139,20 @@ static void add_bet(struct call *call, unsigned i, int64_t stake_minor)
     }
 }
 
+/* Below level 11, a credit above the provider's max_win covers nothing. */
+static bool is_too_large(const struct call *call, int64_t minor)
+{
+    const struct policy *policy = &call->provider.policy;
+
+    for (uint8_t i = 0; i < policy->n_max_wins; i++) {
+        if (slice_equal(policy->max_wins[i].currency, call->command->currency)) {
+            return is_legacy(call->state, LEGACY_LARGE_WINS_COVER_NO_FEE) &&
+                   minor > policy->max_wins[i].amount_minor;
+        }
+    }
+    return false;
+}
+
 /* Call this only after add_rollback has seen all rollbacks of the command. */
 static void add_item(struct call *call, unsigned i)
 {
@@ -128,9 +169,7 @@ static void add_item(struct call *call, unsigned i)
     } else if (item->negative) {
         call->adjusted_minor -= minor;
         call->spare_minor -= minor;
-    } else if ((item->type == COMMAND_ADJUST ||
-                is_legacy(call->state, LEGACY_LARGE_WINS_COVER_NO_FEE)) &&
-               rules_exceeds_max_win(&call->provider.policy, c->currency, minor)) {
+    } else if (is_too_large(call, minor)) {
         return;
     } else if (item->type == COMMAND_ADJUST) {
         call->adjusted_minor += minor;
@@ -141,7 +180,7 @@ static void add_item(struct call *call, unsigned i)
 }
 
 /* Whether a limit, block or exclusion would stop the fees if they were one more stake, on top of
- * the command's bets. A dry run of that stake tells. */
+ * the command's bets. A dry run of that stake tells. A stop of bets protects no player's money. */
 static bool is_protected(const struct call *call)
 {
     wide_sum amount_minor = call->staked_minor - call->spare_minor;
@@ -169,15 +208,16 @@ static bool adjusts(const struct command *c)
     return false;
 }
 
-/* Returns whether the credits that are left out leave fees uncovered which no stake could take. */
+/* Leaves out the credits that `is_left_out` marks, unless it is NULL. Then returns whether some fee
+ * is not covered, and could not be staked. */
 static bool plan(struct fees *fees, struct state *s, const struct command *c, struct id_space ids,
                  const bool *is_left_out)
 {
     struct call call = {s, c, ids, fees, .scale = 0};
     struct currency *currency;
 
-    fees->has_credit = fees->covered = fees->returned = fees->in_doubt = fees->has_held = false;
-    fees->to_bind_minor = 0;
+    fees->has_credit = fees->covered = fees->returned = fees->in_doubt = false;
+    fees->to_bind_minor = fees->returnable_minor = fees->uncounted_minor = 0;
     if (is_legacy(s, LEGACY_FREE_ADJUSTMENTS) || !adjusts(c) ||
         !TRY(state_currency, s, c->currency, &currency) ||
         !TRY(state_principal, s, c->principal, &call.provider)) {
@@ -211,16 +251,21 @@ void fees_plan(struct fees *fees, struct state *s, const struct command *c, stru
     plan(fees, s, c, ids, NULL);
 }
 
-void fees_plan_again(struct fees *fees, struct state *s, const struct command *c,
-                     struct id_space ids, const bool is_unstaked[static ITEMS_MAX])
+bool fees_need_second_plan(const struct fees *fees, const struct state *s, const struct command *c)
 {
-    struct fees without;
+    return memchr(fees->is_unstaked, true, c->n_items) != NULL && adjusts(c) &&
+           !is_legacy(s, LEGACY_LARGE_WINS_COVER_NO_FEE) && !mode_is_exempt(s);
+}
 
-    if (plan(&without, s, c, ids, is_unstaked) && fees->covered) {
+void fees_plan_again(struct fees *fees, struct state *s, const struct command *c,
+                     struct id_space ids)
+{
+    struct fees without = *fees;
+
+    if (plan(&without, s, c, ids, fees->is_unstaked) || without.covered) {
         *fees = without;
     }
-    fees->returned &= without.returned;
-    fees->has_held = true;
+    fees->returned = without.returned;
 }
 
 void fees_bind(const struct fees *fees, struct state *s, const struct command *c,

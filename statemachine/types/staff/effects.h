@@ -26,4 +26,10 @@ bool effect_next(struct cursor *in, struct effect_on_funds *effect);
  * NULL, only the account of that name counts. */
 wide_sum record_credit_to(const struct record *r, enum account_kind kind, const char *name);
 
+/* The same for the player's balance and bonus funds together. */
+static inline wide_sum record_credit_to_player(const struct record *r)
+{
+    return record_credit_to(r, ACCOUNT_PLAYER, NULL) + record_credit_to(r, ACCOUNT_BONUS, NULL);
+}
+
 #endif

@@ -60,9 +60,10 @@ static struct text any_win(struct story *x, unsigned number)
                    x->style.route == PLAY || one_in(t, 2) ? "round r" : "");
 }
 
-void story_begin(struct story *x, struct trial *t)
+void story_begin(struct story *x, struct trial *t, bool has_ceilings)
 {
     *x = (struct story){t, styles[chance_below(&t->chance, COUNT_OF(styles))],
+                        .has_ceilings = has_ceilings,
                         .n_bets = 1 + chance_below(&t->chance, STORY_BETS)};
     x->n_wins = x->style.has_one_win ? 1 : 1 + chance_below(&t->chance, STORY_WINS);
     x->is_strict = x->style.route != PLAY && one_in(t, 4);
@@ -72,6 +73,10 @@ void story_begin(struct story *x, struct trial *t)
            x->is_strict ? "{checked|once}" : x->style.settlement);
     optional(t, "do office correction id=funds player=ann currency=@ amount={1|100|300} reason=x\n"
                 "session plain ann plain ttl 2000000");
+    if (t->run.level >= FEATURE_LEVEL_11 && x->has_ceilings) {
+        optional(t, "{ceilings @ max_{win|loss} $|policy provider plain max_loss @:$|}\n"
+                    "{as boss stop wins {plain|plain slots|all}||}");
+    }
     x->first_seq = machine_sequence(t->run.memory.machine) + 1;
     for (unsigned i = 0; i < x->n_wins; i++) {
         x->wins[i] = any_win(x, i);
@@ -140,6 +145,8 @@ int story_step(struct story *x)
         staff_step(x);
     } else if (choice == 14) {
         spend(t);
+    } else if (x->has_ceilings && t->run.level >= FEATURE_LEVEL_11 && one_in(t, 2)) {
+        optional(t, "as boss {stop|stop|lift} {bets|wins} {plain|all}");
     } else {
         restrict_player(t);
     }

@@ -26,10 +26,11 @@ struct story {
     struct text wins[STORY_WINS]; /* the lines of w0, w1, ...; the bets are b0 and b1 */
     bool is_voided;               /* staff have voided round r */
     bool is_strict;               /* the operator has chosen `checked` or `once` for /v1 */
+    bool has_ceilings;            /* from level 11, it may have ceilings and stops */
 };
 
 /* Draws the story, and raises the level. */
-void story_begin(struct story *x, struct trial *t);
+void story_begin(struct story *x, struct trial *t, bool has_ceilings);
 /* Sends one message. Returns the number of the win that it has sent, or -1. */
 int story_step(struct story *x);
 /* Staff release or void each held win, as they like. */

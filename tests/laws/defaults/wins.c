@@ -55,6 +55,8 @@ static void judge_win(struct story *x, unsigned number, unsigned n_listed_before
                    win.record.amount_minor == win.record.requested_minor,
                "an accepted win is booked in full");
         sometimes(t, win.record.held && x->is_voided, "a win of a voided round is held");
+        sometimes(t, win.transaction.hold_cause == HOLD_CAUSE_MAX_LOSS, "a ceiling holds a win");
+        sometimes(t, win.transaction.hold_cause == HOLD_CAUSE_STOPPED, "a stop holds a win");
         return;
     }
     /* Exception: its provider has rolled it back. A repeat has been judged the first time. */
@@ -77,7 +79,7 @@ static void honest_win_is_paid_or_held(struct trial *t)
 {
     struct story x;
 
-    story_begin(&x, t);
+    story_begin(&x, t, true);
     for (unsigned i = 0; i < STEPS; i++) {
         const unsigned n_listed = story_count_listed(&x, true);
         const int number = story_step(&x);
@@ -131,7 +133,7 @@ static void stakeless_win_is_listed(struct trial *t)
     struct entry_ref entry;
     struct story x;
 
-    story_begin(&x, t);
+    story_begin(&x, t, true);
     for (unsigned i = 0; i < STEPS; i++) {
         story_step(&x);
     }
@@ -188,7 +190,7 @@ static void full_rollback_restores(struct trial *t)
     struct text ids[STORY_BETS + STORY_WINS];
     struct story x;
 
-    story_begin(&x, t);
+    story_begin(&x, t, false);
     const struct books before = books_now(t);
 
     for (unsigned i = 0; i < STEPS; i++) {
@@ -208,7 +210,7 @@ static void rollbacks_commute(struct trial *t)
     struct text ids[STORY_BETS + STORY_WINS];
     struct story x;
 
-    story_begin(&x, t);
+    story_begin(&x, t, false);
     for (unsigned i = 0; i < STEPS; i++) {
         story_step(&x);
     }

@@ -25,17 +25,33 @@ static bool has_had_settle(struct model *m, const struct record *member)
 /* Whether the win waits for this bet, and for nothing else. */
 static bool awaits(struct model *m, const struct record *win, const struct record *bet)
 {
-    const struct command names = {.principal = win->principal, .currency = win->currency};
-
     return m->notes[win->seq - 1].cause == HOLD_CAUSE_BET_UNKNOWN && model_win_is_held(m, win) &&
            slice_equal(win->principal, bet->principal) && slice_equal(win->player, bet->player) &&
            slice_equal(win->currency, bet->currency) &&
            (win->bet.len > 0 ? slice_equal(win->bet, bet->id)
                              : slice_equal(win->round, bet->round)) &&
            win->win_kind == WIN_PLAIN && win->spins.len == 0 &&
-           !model_principal(m, win->principal)->policy.review_settles &&
-           !model_above_max_win(m, &names, win->amount_minor) && !has_had_settle(m, win) &&
+           !model_principal(m, win->principal)->policy.review_settles && !has_had_settle(m, win) &&
            !has_had_settle(m, bet);
+}
+
+/* The win is judged as a new one, and may stay held for another cause. */
+static void release(struct model *m, const struct record *win, uint64_t bet_seq)
+{
+    const struct command names = {.principal = win->principal,
+                                  .player = win->player,
+                                  .currency = win->currency,
+                                  .round = win->round,
+                                  .bet = win->bet};
+    struct m_note *note = &m->notes[win->seq - 1];
+    const bool is_large = model_above_max_win(m, &names, win->amount_minor);
+
+    if (is_large || model_is_foreign(m, &names)) {
+        note->cause = is_large ? HOLD_CAUSE_MAX_WIN : HOLD_CAUSE_CURRENCY;
+    } else {
+        m->call.late_bet_seq = bet_seq;
+        model_try_release(m, win);
+    }
 }
 
 /* The wins that name the bet go first. */
@@ -46,8 +62,7 @@ static void release_wins_of(struct model *m, uint64_t bet_seq)
             const struct record *win = &m->records[seq - 1];
 
             if ((win->bet.len > 0) == (turn == 0) && awaits(m, win, &m->records[bet_seq - 1])) {
-                m->call.late_bet_seq = bet_seq;
-                model_try_release(m, win);
+                release(m, win, bet_seq);
             }
         }
     }

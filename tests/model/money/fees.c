@@ -44,7 +44,7 @@ static int64_t gain(struct model *m, const struct command *c, const struct comma
 {
     int64_t minor = amount_of(m, c, item);
 
-    return item->negative ? -minor : model_above_max_win(m, c, minor) ? 0 : minor;
+    return item->negative ? -minor : !m->level_11 && model_above_max_win(m, c, minor) ? 0 : minor;
 }
 
 static int64_t credit(struct model *m, const struct command *c, const struct command_item *item)
@@ -130,13 +130,37 @@ static wide_sum stake_from(struct pot *pot, wide_sum stake)
     return stake;
 }
 
-void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees)
+/* All fees of a request go with its first win. Another credit has only those that are bound to it.
+ */
+static wide_sum fees_of(struct model *m, const struct record *of)
+{
+    const uint64_t call_seq = m->notes[of->seq - 1].call_seq;
+    const struct record *first_win = NULL;
+    wide_sum minor = 0;
+
+    for (uint64_t i = call_seq; i < m->seq && m->notes[i].call_seq == call_seq; i++) {
+        const struct record *r = &m->records[i];
+
+        if (r->verdict == VERDICT_APPLIED) {
+            first_win = first_win == NULL && r->type == COMMAND_WIN ? r : first_win;
+            minor +=
+                r->type == COMMAND_ADJUST && r->debit.kind == ACCOUNT_PLAYER ? r->amount_minor : 0;
+        }
+    }
+    const int64_t bound_minor = m->notes[of->seq - 1].fee_minor;
+
+    return first_win == of && minor > bound_minor ? minor : bound_minor;
+}
+
+/* Returns whether protection would stop the fees as a stake. */
+static bool plan(struct model *m, const struct command *c, struct m_fees *fees)
 {
     struct pot pot = {0};
     wide_sum own_stakes = 0, unreturned = 0;
     unsigned fee = 0;
 
-    m->call.in_doubt = m->call.has_credit = false;
+    m->call.in_doubt = m->call.has_credit = m->call.has_fees = false;
+    fees->returnable_minor = 0;
     for (unsigned i = 0; i < c->n_items; i++) {
         m->call.in_doubt |=
             undoes_nothing(m, c, &c->items[i]) || has_voided_fee(m, undone_by(m, c, &c->items[i]));
@@ -144,26 +168,51 @@ void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fe
     for (unsigned i = 0; i < c->n_items; i++) {
         const struct command_item *item = &c->items[i];
         const struct record *original = undone_by(m, c, item);
-        int64_t adjusted = item->type == COMMAND_ADJUST ? gain(m, c, item) : 0;
+        const bool counts = !fees->is_unstaked[i];
+        int64_t adjusted = item->type == COMMAND_ADJUST && counts ? gain(m, c, item) : 0;
         const bool pays =
             item->type == COMMAND_WIN || (item->type == COMMAND_ADJUST && !item->negative);
 
         own_stakes += item->type == COMMAND_BET ? stake_from(&pot, amount_of(m, c, item)) : 0;
-        pot.credits[i] = credit(m, c, item);
+        pot.credits[i] = counts ? credit(m, c, item) : 0;
         pot.adjustments += adjusted > 0 && m->call.in_doubt ? 0 : adjusted;
         unreturned += (original != NULL ? m->notes[original->seq - 1].fee_minor : 0);
         unreturned -= adjusted;
+        if (m->level_11 && original != NULL && original->verdict == VERDICT_APPLIED &&
+            !has_voided_fee(m, original)) {
+            fees->returnable_minor += fees_of(m, original);
+        }
         m->call.has_credit |= pays;
         fee = item->negative ? i : fee;
     }
     wide_sum taken = -pot.adjustments;
-    bool barred = m->level_3 && taken > 0 && pot_total(&pot) >= 0 &&
-                  stake_is_barred(m, c, fee, own_stakes + taken);
+    const bool covered = pot_total(&pot) >= 0;
+    const bool barred = m->level_3 && taken > 0 && stake_is_barred(m, c, fee, own_stakes + taken);
 
-    m->call.has_fees = pot_total(&pot) >= 0;
+    m->call.has_fees = covered;
     m->call.returns_fees = unreturned <= 0;
     for (unsigned i = 0; i < c->n_items; i++) {
-        fees->paid_minor[i] = barred ? (int64_t)take(&taken, pot.credits[i]) : 0;
+        fees->paid_minor[i] = barred && covered ? (int64_t)take(&taken, pot.credits[i]) : 0;
+    }
+    return barred;
+}
+
+void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees)
+{
+    *fees = (struct m_fees){0};
+    plan(m, c, fees);
+}
+
+/* Those credits still cover a fee that the player could have staked. */
+void model_plan_fees_again(struct model *m, const struct command *c, struct m_fees *fees)
+{
+    const bool had_fees = m->call.has_fees;
+    struct m_fees without = *fees;
+
+    if (plan(m, c, &without) || m->call.has_fees) {
+        *fees = without;
+    } else {
+        m->call.has_fees = had_fees;
     }
 }
 

@@ -1,4 +1,4 @@
-/* Provider policies: sessions, settlement and max_win. */
+/* Provider policies: sessions, settlement, currencies and max_win. */
 #include "tests/model/reopening/rules.h"
 #include "tests/model/money/rules.h"
 #include "tests/model/bonus/rules.h"
@@ -119,6 +119,33 @@ bool model_above_max_win(struct model *m, const struct command *c, int64_t minor
     return above;
 }
 
+const struct record *model_stake_of(struct model *m, const struct command *win)
+{
+    const struct record *named = model_named_bet(m, win);
+    const uint64_t first = named == NULL && win->round.len > 0
+                               ? model_leg(m, win->principal, win->player, win->round).first_bet
+                               : 0;
+
+    return first != 0 ? &m->records[first - 1] : named;
+}
+
+bool model_is_foreign(struct model *m, const struct command *win)
+{
+    const struct policy *p = &model_principal(m, win->principal)->policy;
+    bool is_allowed = p->n_currencies == 0;
+
+    for (unsigned i = 0; i < p->n_currencies; i++) {
+        is_allowed |= slice_equal(p->currencies[i], win->currency);
+    }
+    if (!m->level_11 || is_allowed) {
+        return false;
+    }
+    const struct record *bet = model_stake_of(m, win);
+
+    return bet == NULL || bet->amount_minor == 0 || !slice_equal(bet->currency, win->currency) ||
+           transaction_of(m, bet)->rolled_by != 0;
+}
+
 /* Whether require_session stops a win or an adjustment. */
 static bool needs_session(struct model *m, const struct command *c)
 {
@@ -145,11 +172,15 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     if (!is_resending(m) && needs_session(m, c)) {
         return VERDICT_SESSION_REQUIRED;
     }
-    if (pays &&
-        (model_above_max_win(m, c, d->asked) || (c->type == COMMAND_ADJUST && m->call.in_doubt))) {
+    const bool in_doubt = c->type == COMMAND_ADJUST && m->call.in_doubt;
+    const bool returns_fee = c->type == COMMAND_ADJUST && d->asked <= m->call.returnable_minor;
+
+    if (pays && (in_doubt || (model_above_max_win(m, c, d->asked) && !returns_fee))) {
         d->review_minor = d->asked;
-        d->cause =
-            c->type == COMMAND_ADJUST && m->call.in_doubt ? HOLD_CAUSE_FEE : HOLD_CAUSE_MAX_WIN;
+        d->cause = in_doubt ? HOLD_CAUSE_FEE : HOLD_CAUSE_MAX_WIN;
+    } else if (c->type == COMMAND_WIN && model_is_foreign(m, c)) {
+        d->review_minor = d->asked;
+        d->cause = HOLD_CAUSE_CURRENCY;
     }
     if (c->type != COMMAND_WIN) {
         return VERDICT_APPLIED;

@@ -27,8 +27,12 @@ bool model_lacks_session(struct model *m, const struct command *c);
 bool model_has_standing_win(struct model *m, const struct record *bet);
 /* Whether the record is a bet that settlement "once" allows no further win or rollback for. */
 bool model_bet_is_final(struct model *m, const struct record *bet);
-/* The policy's result for a win or adjustment. Other commands pass. */
 bool model_above_max_win(struct model *m, const struct command *c, int64_t minor);
+/* The bet that a win names, or else the first bet of its round's current leg, or NULL. */
+const struct record *model_stake_of(struct model *m, const struct command *win);
+/* Whether a win is held because its provider may not use the currency. */
+bool model_is_foreign(struct model *m, const struct command *win);
+/* The policy's result for a win or adjustment. Other commands pass. */
 enum verdict model_provider_policy(struct model *m, struct deed *d);
 
 /* privacy.c: whether the provider that sent the command may not learn the funds of r's player. */
@@ -37,9 +41,13 @@ bool model_hides_funds(struct model *m, const struct record *r, bool is_replay);
 /* fees.c: planning also sets m->call. The notes are made once all items have been applied. */
 struct m_fees {
     int64_t paid_minor[ITEMS_MAX]; /* by each item, of fees that protection would have stopped */
+    wide_sum returnable_minor;     /* the fees of what it rolls back, whose return is not held */
+    bool is_unstaked[ITEMS_MAX];   /* a held credit that answers no bet */
 };
 
 void model_plan_fees(struct model *m, const struct command *c, struct m_fees *fees);
+/* Once is_unstaked is known, and the items have been undone. */
+void model_plan_fees_again(struct model *m, const struct command *c, struct m_fees *fees);
 void model_note_fees(struct model *m, const struct command *c, const struct m_fees *fees);
 bool model_fee_bars_rollback(struct model *m, const struct record *original);
 

@@ -496,7 +496,7 @@ static enum verdict decide(m_rule *rule, struct model *m, const struct command *
     bool confirms = m->level_5 && a->command->type == COMMAND_WITHDRAW_CONFIRM;
 
     if (confirms && (verdict == VERDICT_PLAYER_FROZEN || verdict == VERDICT_WITHDRAWALS_LOCKED ||
-                     verdict == VERDICT_PLAYER_IN_DEBT)) {
+                     verdict == VERDICT_PLAYER_IN_DEBT || verdict == VERDICT_PAYOUTS_STOPPED)) {
         return verdict;
     }
     if (verdict_status(verdict) < 500) {
