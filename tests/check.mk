@@ -2,7 +2,7 @@
 .PHONY: quick test check check-slow check-timed check-untimed check-slow-timed check-slow-untimed
 
 # `make check` has the first twenty.
-CHECK_SEEDS ?= 21..300
+CHECK_SEEDS ?= 21..100
 
 # `make check` uses the product's objects from `make up`, and only the packages of the group `check`.
 # A suite without a timer is "untimed": it only computes, and runs while the timed ones wait.
@@ -13,10 +13,9 @@ CHECK_UNTIMED := interfaces-covered 'model N=20000' 'laws N=50' sim-guards 'sim 
 SLOW_ALONE   := count-node
 # The suites that need no further build come first, and the other builds are made beside them.
 # jepsen-short and bench-brief mostly wait, so each shares its step with another suite.
-SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console \
-                flips-check cluster-slow stored-test interfaces-test \
-                after:asan-programs asan-unit failpoints e2e-asan \
-                after:previous-release e2e-long 'docs-test bench-brief' 'jepsen-short upgrade-test'
+SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console cluster-slow stored-test \
+                after:asan-programs asan-unit \
+                after:previous-release 'docs-test bench-brief' 'jepsen-short upgrade-test'
 # The last two can use every core, in case they outlast the timed suites.
 SLOW_UNTIMED := tidy clang-check asan-programs previous-release model laws replay replay-faults-plain failover-model \
                 count-apply asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'

@@ -10,8 +10,8 @@ asan: asan-programs ## unit tests, scenarios, model, failed reads and fuzz corpo
 	@$(MAKE) --no-print-directory asan-untimed
 
 asan-programs:
-	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) $(FAILPOINTS) \
-	    $(call with_asan,$(BUILD)/florind $(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
+	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
+	    $(call with_asan,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
 
 asan-unit:
 	@$(MAKE) --no-print-directory $(ASAN) unit

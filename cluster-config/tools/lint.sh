@@ -5,6 +5,9 @@
 #
 #   cluster-config/tools/lint.sh [FILE...]      only these files
 #   cluster-config/tools/lint.sh --list         print the files that would be checked
+#
+# Clang's analyzer takes two thirds of the time. With ANALYZE_SINCE=COMMIT, it reads only the files
+# that differ from that commit. The other checks always read every file.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 
@@ -66,12 +69,20 @@ clang_tidy() { # OPTION...; reads the files' names
         -Xclang -analyzer-config -Xclang max-nodes=15000,unix.StdCLibraryFunctions:ModelPOSIX=false
 }
 
+unchanged_files() {
+    [ -z "${ANALYZE_SINCE:-}" ] || git ls-tree -r --name-only "$ANALYZE_SINCE" |
+        grep -vxFf <(git diff --name-only --no-renames "$ANALYZE_SINCE")
+}
+
 # The check of streams does not know that a failed assertion of cmocka ends the test.
 lint_c() {
-    local units status=0
+    local units unchanged analyzed status=0
     units=$(matching '\.c$' && lone_headers)
-    sed '/^tests\//d' <<<"$units" | clang_tidy || status=1
-    sed '/^tests\//!d' <<<"$units" | clang_tidy --checks=-clang-analyzer-unix.Stream || status=1
+    unchanged=$(grep -xFf <(unchanged_files) <<<"$units" || true)
+    analyzed=$(grep -vxFf <(echo "$unchanged") <<<"$units" || true)
+    sed '/^tests\//d' <<<"$analyzed" | clang_tidy || status=1
+    sed '/^tests\//!d' <<<"$analyzed" | clang_tidy --checks=-clang-analyzer-unix.Stream || status=1
+    clang_tidy '--checks=-clang-analyzer-*' <<<"$unchanged" || status=1
     return $status
 }
 

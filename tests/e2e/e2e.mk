@@ -40,9 +40,9 @@ e2e-sanitized: $(BINARIES) $(SITE) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DIS
 # The last one has a browser, which needs most of a second core.
 E2E_LONG := $(addprefix tests/e2e/,alerts/outages.test.js archive/years.test.js console/two-people.test.js)
 
-# With e2e-asan, these steps of `make check-slow` run each file once.
+# `make check-slow` has the first two, and `make release-check` the third.
 e2e-check:
-	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_SANITIZED) $(E2E_LONG) tests/e2e/console/%,$(E2E_TESTS))"
+	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_LONG) tests/e2e/console/%,$(E2E_TESTS))"
 
 e2e-console:
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_LONG),$(filter tests/e2e/console/%,$(E2E_TESTS)))"
