@@ -51,6 +51,7 @@ export const READERS = {
 /**
  * @typedef {object} Count
  * @property {number} found
+ * @property {number} [inPlays] Of these, the held wins that a voided play stands for.
  * @property {boolean} isWhole Otherwise more may be waiting: the read failed, or stopped early.
  */
 
@@ -66,7 +67,9 @@ export const countEvents = new EventTarget();
  * @param {Page} page The first one.
  */
 export function noteCount(name, { items, next }) {
-  counts.set(name, { found: Math.min(items.length, COUNT_UP_TO), isWhole: next == null && items.length <= COUNT_UP_TO });
+  const counted = items.slice(0, COUNT_UP_TO);
+  const inPlays = name === 'held-wins' ? counted.filter((win) => win.hold_cause === 'after_void').length : 0;
+  counts.set(name, { found: counted.length, inPlays, isWhole: next == null && items.length <= COUNT_UP_TO });
   countEvents.dispatchEvent(new Event('change'));
 }
 
@@ -104,7 +107,8 @@ export function watchCounts() {
 export function countText(names) {
   const known = names.flatMap((name) => counts.get(name) ?? []);
   if (known.length < names.length) return undefined;
-  const found = known.reduce((total, count) => total + count.found, 0);
+  const countsPlays = names.includes('voided-plays') && Boolean(counts.get('voided-plays')?.found);
+  const found = known.reduce((total, count) => total + count.found - (countsPlays ? count.inPlays ?? 0 : 0), 0);
   if (found <= COUNT_UP_TO && known.every(({ isWhole }) => isWhole)) return `${found}`;
   return found === 0 ? '?' : `${Math.min(found, COUNT_UP_TO)}+`;
 }
