@@ -16,6 +16,7 @@ enum standing { STANDS, ROLLED_BACK, VOIDED, HELD };
 struct reviews {
     struct checking *k;
     enum standing *standings; /* by seq; [0] stands for entries that do not exist */
+    uint64_t *decided_by;     /* by the seq of a row: its version's record, or 0 */
     struct record now;
 };
 
@@ -123,6 +124,7 @@ static void judge_version(const struct reviews *all)
     slice_number(r->original, &seq);
     const struct record win = record_at(all, seq < r->seq ? seq : 0), bet = bet_of(all, &win);
 
+    all->decided_by[win.seq] = r->seq;
     require(all, record_is(&win, CATEGORY_AFTER_VOID), win.seq, "it names no win after a void");
     require(all, all->standings[bet.seq] == (record_is(r, "provider") ? STANDS : VOIDED), bet.seq,
             "the stake is not as in that version");
@@ -146,7 +148,7 @@ bool check_is_step_of_version(const struct checking *k, uint64_t seq)
            ledger_find(k->l, step.principal, step.original, false, &(size_t){0}) == row_seq;
 }
 
-/* Once a version is taken, the others get a conflict. No workload releases such a win. */
+/* Once a version is taken, the others get already_resolved. No workload releases such a win. */
 static void judge_rejected_version(const struct reviews *all, uint32_t call)
 {
     const struct history *h = all->k->h;
@@ -156,8 +158,11 @@ static void judge_rejected_version(const struct reviews *all, uint32_t call)
 
     slice_number(history_text(h, h->parts[c->first_part].original), &seq);
     const struct record win = record_at(all, seq);
+    const struct record decision = record_at(all, all->decided_by[win.seq]);
+    const bool has_lost =
+        decision.seq != 0 && !slice_equal(decision.category, history_text(h, c->version));
 
-    if ((slice_is(error, "stale") || slice_is(error, "already_resolved")) &&
+    if ((slice_is(error, "stale") || (slice_is(error, "already_resolved") && !has_lost)) &&
         record_is(&win, CATEGORY_AFTER_VOID)) {
         anomaly_tell(all->k, ANOMALY_WRONG_REFUSAL, call, NOBODY, seq, 0,
                      "a version for %.*s was rejected although the win came after a void",
@@ -183,7 +188,8 @@ static void judge_rejected_release(const struct reviews *all, uint32_t call)
 
 void check_held(struct checking *k)
 {
-    struct reviews all = {k, xcalloc(k->l->n + 1, sizeof *all.standings), .now.seq = 0};
+    struct reviews all = {k, xcalloc(k->l->n + 1, sizeof *all.standings),
+                          .decided_by = xcalloc(k->l->n + 1, sizeof *all.decided_by)};
     const struct record *r = &all.now;
 
     for (uint64_t seq = 1; seq <= k->l->n; seq++) {
@@ -212,4 +218,5 @@ void check_held(struct checking *k)
         }
     }
     free(all.standings);
+    free(all.decided_by);
 }

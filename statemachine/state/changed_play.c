@@ -172,6 +172,25 @@ static bool is_later(const struct play_member *m)
            entry_awaits_version(&m->entry);
 }
 
+/* Whether the provider's version would undo the entry's void. A voided loss does not count. */
+static bool is_open_void(const struct play_member *m)
+{
+    const struct entry_ref *e = &m->entry;
+
+    return m->is_voided && !entry_void_is_followed(e) &&
+           (e->record.requested_minor > 0 || e->record.type == COMMAND_BET);
+}
+
+/* The seq of the row that the member gives an open play, or 0. A void gives it a new row too, so
+ * that nobody who has read an older row undoes that void. */
+static uint64_t row_of(const struct play_member *m)
+{
+    if (is_open_void(m)) {
+        return m->entry.transaction.rolled_by;
+    }
+    return is_later(m) ? m->entry.record.seq : 0;
+}
+
 /* Counts the member, and returns what the provider's version adds for it. */
 static int64_t count_member(const struct changed_play *play, const struct play_member *m,
                             struct versions *v)
@@ -179,8 +198,7 @@ static int64_t count_member(const struct changed_play *play, const struct play_m
     const struct entry_ref *e = &m->entry;
     const int64_t minor = e->record.requested_minor;
 
-    if (m->is_voided && !entry_void_is_followed(e) &&
-        (minor > 0 || e->record.type == COMMAND_BET)) {
+    if (is_open_void(m)) {
         v->n_voided++;
         v->has_kept_void |= e->transaction.rolled_by <= play->decided_seq;
         v->has_voided_credit |= entry_credits(e);
@@ -223,7 +241,7 @@ int changed_play_is_disputed(const struct state *s, const struct changed_play *p
 static int sum_versions(const struct state *s, const struct changed_play *play,
                         struct slice currency, struct versions *v, struct fault *fault)
 {
-    uint64_t newest_seq = 0, seq = play->last_member;
+    uint64_t newest_seq = 0, row_seq = 0, seq = play->last_member;
     struct play_member m;
     int rc;
 
@@ -233,9 +251,10 @@ static int sum_versions(const struct state *s, const struct changed_play *play,
 
         v->difference_minor += slice_equal(m.entry.record.currency, currency) ? added_minor : 0;
         newest_seq = is_later(&m) ? MAX(newest_seq, m.entry.record.seq) : newest_seq;
+        row_seq = MAX(row_seq, row_of(&m));
     }
     if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
-        v->open_seq = newest_seq;
+        v->open_seq = row_seq;
     }
     return rc;
 }
@@ -246,29 +265,49 @@ int changed_play_versions(const struct state *s, const struct changed_play *play
     return sum_versions(s, play, slice_of(""), v, fault);
 }
 
+int changed_play_member_of(const struct state *s, const struct record *r, uint64_t *seq,
+                           struct fault *fault)
+{
+    struct transaction voided = {0};
+    struct id_space ids;
+
+    if (r->type == COMMAND_ROLLBACK && r->actor.len > 0 &&
+        (state_id_space(s, r->principal, r->player, &ids, fault) != 0 ||
+         state_transaction(s, ids, r->original, &voided, fault) < 0)) {
+        return -1;
+    }
+    *seq = voided.seq != 0 ? voided.seq : r->seq;
+    return 0;
+}
+
 int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
                              struct fault *fault)
 {
     struct changed_play play;
     struct play_member m;
+    uint64_t member_seq;
     int rc;
 
     *v = (struct versions){0};
-    if (changed_play_of_entry(s, r->seq, &play, fault) != 0) {
+    if (!entry_may_stand_for_play(s, r)) {
+        return 0;
+    }
+    if (changed_play_member_of(s, r, &member_seq, fault) != 0 ||
+        changed_play_of_entry(s, member_seq, &play, fault) != 0) {
         return -1;
     }
-    if ((rc = get_number(s, KEY('m', play.id, r->seq), &(uint64_t){0}, fault)) < 1) {
+    if ((rc = get_number(s, KEY('m', play.id, member_seq), &(uint64_t){0}, fault)) < 1) {
         return rc; /* the play was full */
     }
     uint64_t seq = play.last_member;
 
     while ((rc = changed_play_next(s, &play, &seq, &m, fault)) == 1 &&
-           m.entry.record.seq != r->seq) {
-        if (m.entry.record.seq > r->seq && is_later(&m)) {
+           m.entry.record.seq != member_seq) {
+        if (row_of(&m) > r->seq) {
             return 0;
         }
     }
-    if (rc == 1 && is_later(&m)) {
+    if (rc == 1 && row_of(&m) == r->seq) {
         return sum_versions(s, &play, r->currency, v, fault);
     }
     return rc < 0 ? -1 : 0;

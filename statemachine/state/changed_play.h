@@ -26,7 +26,7 @@ struct changed_play {
 /* A play as it stands now. A voided loss, which is a win of zero, does not count. */
 struct versions {
     wide_sum difference_minor; /* see changed_play_versions_at */
-    uint64_t open_seq;         /* the newest later entry, if staff have something to decide */
+    uint64_t open_seq; /* if staff have something to decide: the newest later entry or void */
     unsigned n_voided, n_held; /* without the voids that the provider has followed */
     bool has_voided_credit, has_voided_stake;
     bool has_kept_void; /* one has outlasted a decision */
@@ -54,6 +54,19 @@ static inline bool entry_awaits_version(const struct entry_ref *e)
             cause == HOLD_CAUSE_ROUND_VOIDED || cause == HOLD_CAUSE_CORRECTS_VOID ||
             cause == HOLD_CAUSE_NONE);
 }
+
+/* Whether the entry can be the open_seq of a play: it came after a void, or is one. */
+static inline bool entry_may_stand_for_play(const struct state *s, const struct record *r)
+{
+    return record_is(r, CATEGORY_AFTER_VOID) ||
+           (r->type == COMMAND_ROLLBACK && r->verdict == VERDICT_APPLIED && r->actor.len > 0 &&
+            !r->reinstates && !r->imported && s->level >= FEATURE_LEVEL_11 &&
+            r->seq >= s->level_11_seq);
+}
+
+/* The entry by which `r` belongs to a play: the one that it voids, or else itself. */
+int changed_play_member_of(const struct state *s, const struct record *r, uint64_t *seq,
+                           struct fault *fault);
 
 /* These set *play, whose id is 0 if there is none, and return 0. */
 int changed_play_read(const struct state *s, uint64_t id, struct changed_play *play,
@@ -88,9 +101,9 @@ int changed_play_is_disputed(const struct state *s, const struct changed_play *p
 int changed_play_versions(const struct state *s, const struct changed_play *play,
                           struct versions *v, struct fault *fault);
 
-/* The same for the play of later entry `r`, if that can be its open_seq; else *v is zero. This also
- * sets difference_minor: what the provider's version adds to the available funds in the currency of
- * `r`. A report asks this of every later entry, so all but the newest cost only a few reads. */
+/* The same for the play of `r`, if that can be its open_seq; else *v is zero. This also sets
+ * difference_minor: what the provider's version adds to the available funds in the currency of `r`.
+ * A report asks this of every later entry and void, so all but the newest cost only a few reads. */
 int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
                              struct fault *fault);
 

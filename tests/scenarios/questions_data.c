@@ -182,8 +182,7 @@ static void describe_doubt(char *got, const struct feed_entry *entry)
 {
     const struct feed_context *c = &entry->context;
 
-    if (!c->is_resolved && (c->is_paid_twice ||
-                            (c->needs_review && !record_is(&entry->record, CATEGORY_AFTER_VOID)))) {
+    if (!c->is_resolved && (c->is_paid_twice || (c->needs_review && !c->may_stand_for_play))) {
         add(got, " ", entry->record.id);
     }
 }
@@ -198,7 +197,7 @@ static void describe_play(char *got, const struct feed_entry *entry)
 {
     char amount[AMOUNT_TEXT_MAX];
 
-    if (record_is(&entry->record, CATEGORY_AFTER_VOID) && entry->context.needs_review) {
+    if (entry->context.may_stand_for_play && entry->context.needs_review) {
         money_format(entry->context.difference_minor, entry->record.scale, amount);
         add(got, " ", entry->record.id);
         add(got, "/", slice_of(amount));

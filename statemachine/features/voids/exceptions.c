@@ -28,11 +28,9 @@ static bool find_row(const struct state *s, const struct command *c, struct entr
 
 static enum verdict check_open(const struct state *s, const struct record *row)
 {
-    struct versions v = {0};
+    struct versions v;
 
-    if (record_is(row, CATEGORY_AFTER_VOID)) {
-        TRY(changed_play_versions_at, s, row, &v);
-    }
+    TRY(changed_play_versions_at, s, row, &v);
     if (v.open_seq == row->seq) {
         return VERDICT_WHICH_VERSION;
     }
@@ -68,7 +66,12 @@ static bool begin(struct money *m, struct state *s, const struct command *c, str
         d->verdict = VERDICT_OTHER_ROW;
         return false;
     }
-    return money_begin_derived(m, d);
+    const bool is_new = money_begin_derived(m, d);
+
+    if (d->verdict == VERDICT_IDEMPOTENCY_CONFLICT) { /* another version: the caller chose no id */
+        *d = (struct decision){.verdict = VERDICT_ALREADY_RESOLVED};
+    }
+    return is_new;
 }
 
 static void resolve(struct state *s, const struct command *c, struct decision *d)

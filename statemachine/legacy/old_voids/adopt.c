@@ -2,15 +2,16 @@
  * meets them; features/voids/voids.h has the contract.
  *
  * The play gets what is voided or held in the round's current play, or in all of a voided round,
- * and the named entry with its bet and that bet's wins. Those levels left no mark for a voided win,
- * so a provider's further win does not find it, unless the provider rolls the voided win back. */
+ * those bets' wins in other rounds, and the named entry with its bet and that bet's wins. Those
+ * levels left no mark for a voided win, so a provider's further win does not find it, unless the
+ * provider rolls the voided win back. */
 #include "statemachine/features/voids/voids.h"
 
 #include "statemachine/rules/related.h"
 #include "statemachine/rules/stake/stake.h"
 #include "statemachine/state/settlement.h"
 
-enum { SEARCHED_MAX = CHANGED_PLAY_MAX / 2 - 1 }; /* for each of two searches */
+enum { SEARCHED_MAX = CHANGED_PLAY_MAX / 2 - 1 }; /* for each search */
 
 struct found {
     uint64_t seqs[CHANGED_PLAY_MAX];
@@ -28,8 +29,8 @@ static void collect(const struct state *s, const struct record *member, enum ind
     related_open(&related, s, member->principal, member->player);
     related_seek(&related, kind, name);
     related.after_seq = after_seq;
-    for (unsigned n = 0; name.len > 0 && n < SEARCHED_MAX && related_next(&related, &e.record) &&
-                         r->seq < s->level_11_seq;
+    for (unsigned n = 0; name.len > 0 && n < SEARCHED_MAX && found->n < CHANGED_PLAY_MAX - 2 &&
+                         related_next(&related, &e.record) && r->seq < s->level_11_seq;
          n++) {
         if ((r->type != COMMAND_BET && r->type != COMMAND_WIN && r->type != COMMAND_ADJUST) ||
             !TRY(state_transaction_of, s, r, &e.transaction) || e.transaction.in_changed_play) {
@@ -43,6 +44,19 @@ static void collect(const struct state *s, const struct record *member, enum ind
         }
     }
     related_close(&related);
+}
+
+/* A win may name its bet under another round. One that is found twice joins once. */
+static void collect_wins(const struct state *s, struct found *found)
+{
+    struct record r;
+
+    for (unsigned i = 0, n = found->n; i < n; i++) {
+        TRY(state_record, s, found->seqs[i], &r);
+        if (r.type == COMMAND_BET) {
+            collect(s, &r, INDEX_REFERENCE, r.id, 0, found);
+        }
+    }
 }
 
 bool legacy_provider_has_reversed(const struct state *s, const struct record *win)
@@ -79,6 +93,7 @@ void legacy_adopt_voids(struct state *s, struct changed_play *play, const struct
 
     if (is_current) {
         collect(s, member, INDEX_ROUND, name, since - 1, &found);
+        collect_wins(s, &found);
     }
     if (named != NULL) {
         const struct record *first = has_bet ? &bet.record : &named->record;

@@ -208,8 +208,7 @@ static int add_with_lifecycle(struct step *step, struct list_item item, const st
     }
     struct versions v = {0};
 
-    if (record_is(r, CATEGORY_AFTER_VOID) &&
-        changed_play_versions_at(step->state, r, &v, step->fault) != 0) {
+    if (changed_play_versions_at(step->state, r, &v, step->fault) != 0) {
         return -1;
     }
     item.is_after_void = v.open_seq == r->seq;

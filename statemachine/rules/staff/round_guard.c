@@ -17,7 +17,7 @@ enum { SEARCHED_MAX = 1000 }; /* records of a round; bounds the time of one appl
 struct guarded {
     struct slice provider, player, name;
     struct round round;
-    uint64_t own_seq; /* of a voided transaction that has no round; else 0 */
+    uint64_t own_seq; /* of a transaction without a round, or of its last return; else 0 */
     bool voids_win;   /* or a settle */
 };
 
@@ -36,7 +36,9 @@ static bool find_round(const struct state *s, const struct command *c, struct gu
         }
         g->player = original.record.player;
         g->name = original.record.round;
-        g->own_seq = original.record.seq;
+        g->own_seq = is_legacy(s, LEGACY_GUESSES_STAKES)
+                         ? original.record.seq
+                         : MAX(original.record.seq, original.transaction.reinstated_by);
         g->voids_win =
             original.record.type == COMMAND_WIN || original.record.type == COMMAND_SETTLE;
     } else if (c->type != COMMAND_SETTLE && c->type != COMMAND_SETTLE_FINAL &&

@@ -14,9 +14,10 @@
 #include "statemachine/rules/exit.h"
 
 /* Sets *verdict to stale unless c->if_seq is a seq of c's round, and no change has followed it. For
- * the void of a transaction without a round, if_seq must be that transaction's seq. A command
- * without if_seq passes, except a settle of a round that may have paid a win, because that win may
- * be the one that the caller believes to be missing. */
+ * the void of a transaction without a round, if_seq must be that transaction's seq, or from level
+ * 11 that of the rollback which has last brought it back. A command without if_seq passes, except a
+ * settle of a round that may have paid a win, because that win may be the one that the caller
+ * believes to be missing. */
 void round_guard_check(const struct state *s, const struct command *c, enum verdict *verdict);
 
 /* An if_seq that ties c to its round as it is now. 0 if there is nothing to tie it to, or for a

@@ -17,8 +17,8 @@ struct night {
     struct provider provider;
     uint64_t first_seq, raised_seq; /* the second is the last of level 10 */
     unsigned void_lines[PLAYS_MAX]; /* the trial's n_lines after the play's last void, or 0 */
-    bool is_finished[PLAYS_MAX];    /* at that void; or it was made at level 10 */
-    bool has_refused;               /* staff have voided an entry that followed a void */
+    bool is_finished[PLAYS_MAX];    /* at that void, or at the raise after it */
+    bool is_old[PLAYS_MAX];         /* staff have voided a part of it at level 10 */
     int64_t elsewhere_minor;        /* what other providers have given the player meanwhile */
 };
 
@@ -65,7 +65,7 @@ static uint64_t any_row(const struct night *x, struct text *id)
     for (unsigned n = 0; in.left > 0 && feed_next(&in, &entry, &f->fault) >= 0;) {
         const struct record *r = &entry.record;
 
-        if (record_is(r, CATEGORY_AFTER_VOID) && entry.context.needs_review &&
+        if (entry.context.may_stand_for_play && entry.context.needs_review &&
             one_in(x->trial, ++n)) {
             chosen = r->seq;
             *id = expand(x->trial, "%.*s", (int)r->id.len, r->id.base);
@@ -116,9 +116,8 @@ static void note_voids(struct night *x, uint64_t before_seq)
         if (find_entry(x, i, &entry) && entry.transaction.rolled_by > before_seq) {
             const unsigned play = p->bookings[i].play;
 
-            x->has_refused |= record_is(&entry.record, CATEGORY_AFTER_VOID);
             x->void_lines[play] = t->n_lines;
-            x->is_finished[play] = p->plays[play].is_over || t->run.level < t->plan->level;
+            x->is_finished[play] = p->plays[play].is_over;
         }
     }
 }
@@ -151,16 +150,83 @@ static void take_casinos_version(struct night *x)
     if (any_row(x, &id) == 0) {
         return;
     }
-    expect(t, submit(t, "do office resolve player=ann row=%s category=casino reason=x", id.chars),
-           "staff can take the casino's version of a listed play");
-    const unsigned number = (unsigned)strtoul(id.chars + 1, NULL, 10);
+    if (!submit(t, "do office resolve player=ann row=%s category=casino reason=x", id.chars)) {
+        /* A later stake stays if a paid win that names no bet may be its win. */
+        expect(t,
+               p->reuses_rounds && !p->dialect.names_bets &&
+                   last_verdict(t) == VERDICT_BET_HAS_RESULT,
+               "staff can take the casino's version of a listed play");
+        return;
+    }
+    /* A close is cPLAY, a rollback uREQUEST-BOOKING, and any other id begins with tBOOKING. */
+    const char *digits = id.chars[0] == 'u' ? strchr(id.chars, '-') : id.chars;
+    const unsigned number = (unsigned)strtoul(digits + 1, NULL, 10);
+
+    const unsigned of_row = id.chars[0] == 'c' ? number : p->bookings[number].play;
 
     note_voids(x, before_seq);
-    x->has_refused = true;
-    x->void_lines[id.chars[0] == 't' ? p->bookings[number].play : number] = t->n_lines;
+    x->void_lines[of_row] = t->n_lines;
+    /* Staff have taken the next play of a reused round for a part of the listed one. */
+    for (unsigned play = 0; play < p->n_plays; play++) {
+        x->is_finished[play] |= play != of_row && x->void_lines[play] == t->n_lines;
+    }
 }
 
 /* ---- The oracle ---- */
+
+/* The three exceptions below are rules of docs/reference/money-laws.md#voids and of
+ * docs/operating/upgrading.md. Each lets a void stand although the provider has gone on. */
+
+/* Whether an earlier play's new win, which names no bet, has come between the voided entry and a
+ * further bet of its play. That bet then begins another play. */
+static bool is_cut_off(const struct provider *p, const struct booking *voided)
+{
+    bool has_win = false, is_cut = false;
+
+    for (const struct booking *b = voided; b < p->bookings + p->n_bookings; b++) {
+        has_win |= b->type == COMMAND_WIN && b->play < voided->play;
+        is_cut |= has_win && b->type == COMMAND_BET && b->play == voided->play;
+    }
+    return is_cut && !p->dialect.names_bets;
+}
+
+/* Exception: in a reused round, an entry reaches a finished play only by naming the voided entry's
+ * bet, or by replacing a result of a stake that was voided at level 11. */
+static bool can_reach(const struct night *x, const struct booking *b, const struct booking *voided)
+{
+    const struct provider *p = &x->provider;
+
+    if (!p->reuses_rounds || p->n_plays == 1) {
+        return true;
+    }
+    if (is_cut_off(p, voided) || !x->is_finished[voided->play]) {
+        return !is_cut_off(p, voided);
+    }
+    return p->dialect.names_bets ? b->bet == voided->bet
+                                 : voided->type == COMMAND_BET && !x->is_old[voided->play];
+}
+
+/* Exception: nothing links an adjustment to a play if it has no round, and its request no win. */
+static bool has_link(const struct provider *p, const struct booking *adjustment)
+{
+    bool has = p->has_rounds;
+
+    for (const struct booking *b = p->bookings; b < p->bookings + p->n_bookings; b++) {
+        has |= b->request == adjustment->request && b->type != COMMAND_ADJUST;
+    }
+    return has;
+}
+
+/* Exception: level 10 has marked only a voided stake, which leads to its wins. */
+static bool is_unmarked(const struct night *x, const struct booking *b, const struct entry_ref *e)
+{
+    const struct provider *p = &x->provider;
+    struct entry_ref bet;
+
+    return b->type != COMMAND_BET && e->transaction.rolled_by <= x->raised_seq &&
+           !(b->type == COMMAND_WIN && p->bookings[b->bet].stands && find_entry(x, b->bet, &bet) &&
+             bet.transaction.reinstated_by > x->raised_seq);
+}
 
 /* Whether the provider has gone on with the play since its last void. A loss says nothing of a
  * payment, but it does say that the stake was played. */
@@ -170,22 +236,11 @@ static bool has_gone_on(const struct night *x, const struct booking *voided)
     const unsigned since = x->void_lines[voided->play];
     bool has = voided->type == COMMAND_BET && p->plays[voided->play].closed_line > since;
 
-    /* Exception: in a reused round, only a bet's id leads to a play that was finished when staff
-     * voided it. So it is once staff or the provider have taken a result back. */
-    const bool needs_name =
-        p->reuses_rounds && p->n_plays > 1 &&
-        (x->has_refused || p->has_corrected_past || x->is_finished[voided->play]);
-
-    /* Exception: nothing links an adjustment without a round to a rollback beside it. */
-    if (voided->type == COMMAND_ADJUST && !p->has_rounds && voided->undone_by == voided->request) {
-        return false;
-    }
     for (const struct booking *b = p->bookings; b < p->bookings + p->n_bookings; b++) {
         has |= b->play == voided->play && b->stands && b->line > since &&
-               (b->units != 0 || voided->type == COMMAND_BET) &&
-               (!needs_name || (p->dialect.names_bets && b->bet == voided->bet));
+               (b->units != 0 || voided->type == COMMAND_BET) && can_reach(x, b, voided);
     }
-    return has;
+    return has && has_link(p, voided);
 }
 
 /* What the provider's books give the player, less the voids that may stand and do. */
@@ -199,12 +254,9 @@ static int64_t owed_units(const struct night *x)
         const struct booking *b = &p->bookings[i];
         const bool is_void = x->void_lines[b->play] != 0 && find_entry(x, i, &entry) &&
                              entry.transaction.rolled_by != 0;
+        const bool may_stand = is_void && (is_unmarked(x, b, &entry) || !has_gone_on(x, b));
 
-        /* Exception: level 10 has left no mark for a voided win or adjustment. */
-        const bool is_unmarked =
-            is_void && b->type != COMMAND_BET && entry.transaction.rolled_by <= x->raised_seq;
-
-        units += b->stands && (!is_void || (!is_unmarked && has_gone_on(x, b))) ? b->units : 0;
+        units += b->stands && !may_stand ? b->units : 0;
     }
     return units;
 }
@@ -290,6 +342,15 @@ static void play_at_level_10(struct night *x)
     }
 }
 
+static void note_raise(struct night *x)
+{
+    x->raised_seq = machine_sequence(x->trial->run.memory.machine);
+    for (unsigned play = 0; play < x->provider.n_plays; play++) {
+        x->is_old[play] = x->void_lines[play] != 0;
+        x->is_finished[play] = x->provider.plays[play].is_over;
+    }
+}
+
 static void providers_version_gives_its_books(struct trial *t)
 {
     unsigned n_versions = 0;
@@ -303,7 +364,7 @@ static void providers_version_gives_its_books(struct trial *t)
         play_at_level_10(&x);
     }
     upgrade(t);
-    x.raised_seq = machine_sequence(t->run.memory.machine);
+    note_raise(&x);
     for (unsigned n = 1 + chance_below(&t->chance, STEPS); n > 0; n--) {
         any_step(&x);
     }

@@ -92,7 +92,6 @@ static void add_rollback(struct request *r, unsigned n)
 
     r->has_rollback = true;
     r->bet = original->bet;
-    p->has_corrected_past |= original->type == COMMAND_WIN && r->play + 1 < p->n_plays;
     original->stands = false;
     original->undone_by = p->n_requests;
     add_item(r, expand(p->trial, "rollback u%u-%u of t%u", p->n_requests, n, n));

@@ -35,7 +35,6 @@ struct provider {
     struct trial *trial;
     struct dialect dialect;
     bool has_rounds, reuses_rounds, adjusts, reports_losses, renames_rounds;
-    bool has_corrected_past; /* it has rolled back a win of a play that is not its latest */
     unsigned n_plays, n_bookings, n_requests;
     struct real_play plays[PLAYS_MAX];
     struct booking bookings[BOOKINGS_MAX];

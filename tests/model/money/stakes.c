@@ -240,6 +240,9 @@ static bool play_has_paid(struct model *m, const struct record *bet)
             slice_equal(r->player, bet->player)) {
             return false;
         }
+        if (r->type == COMMAND_WIN && is_of_play(r, bet) && model_is_voided(m, r)) {
+            has_result |= model_is_result(r->bet, r->win_kind);
+        }
         if ((r->type == COMMAND_WIN || r->type == COMMAND_SETTLE) && is_of_play(r, bet) &&
             model_stands(m, r)) {
             has_result |= model_is_result(r->bet, r->win_kind);

@@ -26,6 +26,19 @@ bool model_win_is_held(struct model *m, const struct record *win)
            model_end(m, win, "release")->transaction.seq == 0;
 }
 
+/* From level 11, a transaction without a round changes with each rollback that brings it back. */
+static uint64_t last_change_of(struct model *m, const struct record *original)
+{
+    for (const struct record *r = newest_of(m, original->player); m->level_11 && r != original;
+         r = older_than(m, r)) {
+        if (r->reinstates && r->verdict == VERDICT_APPLIED &&
+            m->notes[r->seq - 1].subject_seq == original->seq) {
+            return r->seq;
+        }
+    }
+    return original->seq;
+}
+
 /* Checks c->if_seq against the round of the transaction. */
 static enum verdict guard_of(struct model *m, const struct command *c,
                              const struct record *original)
@@ -35,9 +48,9 @@ static enum verdict guard_of(struct model *m, const struct command *c,
     return in_round && !m->indexing && m->level_5 && m->call.is_approved &&
                    (original->type == COMMAND_WIN || original->type == COMMAND_SETTLE)
                ? model_guard_of_play(m, original, c->if_seq)
-           : in_round || m->indexing    ? model_guard(m, c, original->player, original->round)
-           : c->if_seq == original->seq ? VERDICT_APPLIED
-                                        : VERDICT_STALE;
+           : in_round || m->indexing ? model_guard(m, c, original->player, original->round)
+           : c->if_seq == last_change_of(m, original) ? VERDICT_APPLIED
+                                                      : VERDICT_STALE;
 }
 
 static bool is_beside(const struct model *m, const struct record *a, const struct record *b)
@@ -123,6 +136,10 @@ static void void_with_adjustments(struct model *m, const struct command *c, uint
         if (model_goes_with(m, &m->records[i], &m->records[seq - 1])) {
             seqs[n++] = i + 1;
         }
+    }
+    if (c->if_seq == 0 && model_end(m, &m->records[seq - 1], "void")->transaction.seq != 0) {
+        o->verdict = VERDICT_VOID_UNDONE;
+        return;
     }
     memcpy(&unguarded, c, offsetof(struct command, currencies));
     unguarded.if_seq = 0;

@@ -179,13 +179,14 @@ static enum verdict take(struct model *m, const struct command *c, struct m_chan
 
 enum verdict model_take_version(struct model *m, const struct command *c, uint64_t row_seq)
 {
-    struct m_changed_play *play = model_play_of(m, &m->records[row_seq - 1]);
+    const struct record *row = &m->records[row_seq - 1];
+    struct m_changed_play *play =
+        row->type == COMMAND_ROLLBACK ? model_play_of_row(m, row) : model_play_of(m, row);
     const uint64_t open_seq = model_versions(m, play).open_seq;
     /* Any hold from below level 11 stands for its play. */
-    const bool is_old_hold = open_seq != 0 && open_seq <= m->level_10_seq &&
-                             model_awaits_version(m, &m->records[row_seq - 1]);
+    const bool is_old = open_seq != 0 && open_seq <= m->level_10_seq;
 
-    if (open_seq != row_seq && !is_old_hold) {
+    if (is_old ? !model_awaits_version(m, row) : open_seq != row_seq) {
         return open_seq == 0 && play != NULL && row_seq <= play->decided_seq
                    ? VERDICT_ALREADY_RESOLVED
                    : VERDICT_OTHER_ROW;

@@ -144,8 +144,9 @@ static const struct record *named_row(struct model *m, const struct command *c)
 
 static enum verdict check_open(struct model *m, const struct command *c, const struct record *row)
 {
-    if (record_is(row, "after_void") &&
-        model_versions(m, transaction_of(m, row)->play).open_seq == row->seq) {
+    if ((record_is(row, "after_void") || row->type == COMMAND_ROLLBACK) &&
+        row->seq > m->level_10_seq &&
+        model_versions(m, model_play_of_row(m, row)).open_seq == row->seq) {
         return VERDICT_WHICH_VERSION;
     }
     for (const struct record *r = newest_of(m, row->player); r != row; r = older_than(m, r)) {
@@ -188,8 +189,7 @@ void model_resolve(struct model *m, const struct command *c, struct outcome *o)
         return;
     }
     if (d.own->seq != 0) {
-        o->verdict = VERDICT_IDEMPOTENCY_CONFLICT;
-        o->conflicts = CONFLICT_CATEGORY;
+        o->verdict = VERDICT_ALREADY_RESOLVED;
         return;
     }
     o->verdict = c->category.len > 0 ? model_take_version(m, c, row->seq) : check_open(m, c, row);

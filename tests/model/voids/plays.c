@@ -1,5 +1,6 @@
 /* Which entries belong to a play in which staff have voided something. */
 #include <assert.h>
+#include <sys/param.h>
 
 #include "tests/model/money/rules.h"
 #include "tests/model/staff/rules.h"
@@ -76,7 +77,8 @@ bool model_round_is_over(struct model *m, const struct record *member)
 {
     const struct m_leg leg = model_leg(m, member->principal, member->player, member->round);
 
-    return leg.first_bet != 0 && (leg.settled || round_of(m, member, member->round)->closed);
+    return leg.first_bet != 0 && !round_of(m, member, member->round)->voided &&
+           (leg.settled || round_of(m, member, member->round)->closed);
 }
 
 const struct record *model_linked_bet(struct model *m, const struct record *win)
@@ -119,7 +121,7 @@ bool model_awaits_version(struct model *m, const struct record *r)
 struct m_versions model_versions(struct model *m, const struct m_changed_play *play)
 {
     struct m_versions v = {0};
-    uint64_t newest = 0;
+    uint64_t newest = 0, newest_void = 0;
 
     for (unsigned i = 0; play != NULL && i < play->n; i++) {
         const struct record *r = model_member(m, play, i);
@@ -132,6 +134,7 @@ struct m_versions model_versions(struct model *m, const struct m_changed_play *p
 
         if (model_void_is_open(m, r) && (r->amount_minor > 0 || r->type == COMMAND_BET)) {
             v.voided++;
+            newest_void = MAX(newest_void, reversed_by);
             v.has_kept_void |= reversed_by <= play->decided_seq;
             v.has_voided_credit |= credits;
             v.has_voided_stake |= r->type == COMMAND_BET && r->amount_minor > 0;
@@ -146,7 +149,9 @@ struct m_versions model_versions(struct model *m, const struct m_changed_play *p
         }
     }
     v.is_disputed |= v.voided + v.held > 0;
-    v.open_seq = v.held > 0 || (v.voided > 0 && newest > play->decided_seq) ? newest : 0;
+    if (v.held > 0 || (v.voided > 0 && newest > play->decided_seq)) {
+        v.open_seq = MAX(newest, newest_void);
+    }
     return v;
 }
 
@@ -204,6 +209,11 @@ static struct m_changed_play *adopt(struct model *m, struct m_changed_play *play
     if (is_current) {
         find_old(m, member, since, name, slice_of(""), &found);
     }
+    for (unsigned i = 0, n = found.n; i < n; i++) {
+        if (found.entries[i]->type == COMMAND_BET) {
+            find_old(m, member, 1, slice_of(""), found.entries[i]->id, &found);
+        }
+    }
     if (member->seq != 0) {
         find_old(m, member, 1, slice_of(""), first->id, &found);
         found.has_void |= member->seq > m->level_9_seq || model_is_voided(m, member) ||
@@ -237,6 +247,14 @@ struct m_changed_play *model_play_of(struct model *m, const struct record *entry
                    (model_is_voided(m, entry) || model_awaits_version(m, entry))
                ? adopt(m, NULL, entry)
                : play;
+}
+
+struct m_changed_play *model_play_of_row(struct model *m, const struct record *row)
+{
+    if (row->type == COMMAND_ROLLBACK && row->actor.len > 0) {
+        return model_transaction(m, row->principal, row->player, row->original)->play;
+    }
+    return transaction_of(m, row)->play;
 }
 
 struct m_changed_play *model_play_of_round(struct model *m, struct slice provider,
@@ -312,10 +330,33 @@ static bool looks_for_voids(struct model *m, const struct command *c, const stru
                              !slice_equal(bet->round, name);
 }
 
+static bool is_unnamed_result(const struct record *r)
+{
+    return r->type == COMMAND_WIN && r->verdict == VERDICT_APPLIED && r->bet.len == 0 &&
+           r->round.len > 0 && r->win_kind != WIN_PROMO;
+}
+
+/* The rollback of such a result continues its play, while a stake of that play is void. */
+static struct m_changed_play *corrected_by(struct model *m, const struct command *c)
+{
+    const struct record *win = model_record(m, c, c->original);
+
+    if (win == NULL || !slice_equal(win->id, c->original) || !is_unnamed_result(win)) {
+        return NULL;
+    }
+    struct m_changed_play *play = transaction_of(m, win)->play;
+
+    return model_versions(m, play).has_voided_stake ? play : NULL;
+}
+
 void model_find_play(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
 
+    if (m->level_11 && c->provider.len == 0 && c->type == COMMAND_ROLLBACK) {
+        d->play = corrected_by(m, c);
+        return;
+    }
     if (!m->level_11 || c->provider.len > 0 ||
         (c->type != COMMAND_BET && c->type != COMMAND_WIN && c->type != COMMAND_ADJUST &&
          c->type != COMMAND_ROUND_CLOSE)) {
@@ -345,6 +386,9 @@ bool model_continue_play(struct model *m, const struct deed *d)
     }
     if (play == NULL) {
         return false;
+    }
+    if (c->type == COMMAND_ROLLBACK) {
+        model_expect_rebooking(m, model_record(m, c, c->original));
     }
     const struct m_versions v = model_versions(m, play);
     const bool is_win = c->type == COMMAND_WIN, closes = c->type == COMMAND_ROUND_CLOSE;
@@ -394,6 +438,31 @@ static const struct record *bet_behind(struct model *m, const struct record *ent
     return last == NULL || last->type == COMMAND_BET ? last : model_bet_of(m, last);
 }
 
+/* The wins and losses without a bet that follow `bet` in its round, up to the first bet after a
+ * result. Those that the provider has rolled back do not count. Returns whether there is a result.
+ */
+static bool find_results(struct model *m, const struct record *bet, struct found *found)
+{
+    bool has_result = false;
+
+    for (const struct record *r = bet + 1; r < m->records + m->seq; r++) {
+        if (!model_is_item(r) || !slice_equal(r->principal, bet->principal) ||
+            !slice_equal(r->player, bet->player) || !slice_equal(r->round, bet->round)) {
+            continue;
+        }
+        if (r->type == COMMAND_BET && has_result) {
+            break;
+        }
+        if (r->type == COMMAND_WIN && (model_stands(m, r) || model_is_voided(m, r))) {
+            has_result |= model_is_result(r->bet, r->win_kind);
+            assert(found->n < MODEL_PLAY_MAX);
+            found->entries[found->n] = r;
+            found->n += is_unnamed_result(r);
+        }
+    }
+    return has_result;
+}
+
 void model_join_void(struct model *m, uint64_t seq, struct m_voiding *voiding)
 {
     const struct record *r = &m->records[seq - 1], *bet = bet_behind(m, r);
@@ -402,8 +471,15 @@ void model_join_void(struct model *m, uint64_t seq, struct m_voiding *voiding)
     struct m_round *round = round_of(m, r, name);
     const bool is_finished = !voiding->is_whole && !round->voided && first->seq < round->leg_since;
     struct m_changed_play *play = transaction_of(m, r)->play;
+    struct found results = {.n = 0};
 
     play = play != NULL ? play : transaction_of(m, first)->play;
+    const bool awaits_result = r->type == COMMAND_BET && r->round.len > 0 && !voiding->is_whole &&
+                               !find_results(m, r, &results);
+
+    for (unsigned i = 0; i < results.n && play == NULL; i++) {
+        play = transaction_of(m, results.entries[i])->play;
+    }
     play = play != NULL ? play : voiding->play;
     if (play == NULL && !is_finished) {
         play = model_play_of_round(m, r->principal, r->player, name);
@@ -413,9 +489,12 @@ void model_join_void(struct model *m, uint64_t seq, struct m_voiding *voiding)
         play->decided_seq = voiding->seq_before;
     }
     play = play != NULL ? play : new_play(m);
-    set_result(m, play, play->has_result || voiding->was_over || is_finished);
+    set_result(m, play, (play->has_result && !awaits_result) || voiding->was_over || is_finished);
     add_record(m, play, r);
     add_link(m, play, first);
+    for (unsigned i = 0; i < results.n; i++) {
+        (model_stands(m, results.entries[i]) ? add_link : add_earlier)(m, play, results.entries[i]);
+    }
     /* The provider returns a fee when it rolls one of these back. */
     for (const struct record *item = model_next_of_request(m, r, NULL);
          r->type == COMMAND_ADJUST && item != NULL; item = model_next_of_request(m, r, item)) {

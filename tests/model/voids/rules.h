@@ -27,6 +27,8 @@ const struct record *model_linked_bet(struct model *m, const struct record *win)
 struct m_changed_play *model_play_of(struct model *m, const struct record *entry);
 struct m_changed_play *model_play_of_round(struct model *m, struct slice provider,
                                            struct slice player, struct slice round);
+/* The play that a row can stand for. A void stands for that of its entry. */
+struct m_changed_play *model_play_of_row(struct model *m, const struct record *row);
 /* Before an operation's steps: one of them names this id. */
 void model_expect_entry(struct model *m, const struct command *c, struct slice id);
 /* Before a deed is decided: sets d->play and d->leaves_play. */

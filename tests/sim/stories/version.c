@@ -56,7 +56,7 @@ static enum verdict take_version(struct turn *t, unsigned version)
         t->position.net_minor += net_minor[version];
         t->position.review_minor -= win;
     }
-    return version == s->version ? VERDICT_APPLIED : VERDICT_IDEMPOTENCY_CONFLICT;
+    return version == s->version ? VERDICT_APPLIED : VERDICT_ALREADY_RESOLVED;
 }
 
 static enum verdict decide(struct turn *t, unsigned message)
@@ -69,7 +69,7 @@ static enum verdict decide(struct turn *t, unsigned message)
         return story_transfer(t, BET, -1);
     case COMMAND_VOID:
         if (has_stake && s->slots[RESOLVE].decided && s->version == PROVIDER) {
-            return VERDICT_BET_HAS_RESULT; /* the bet stands again, so this is a new void */
+            return VERDICT_VOID_UNDONE;
         }
         t->position.net_minor +=
             has_stake && !s->slots[VOID].decided ? s->slots[BET].amount_minor : 0;

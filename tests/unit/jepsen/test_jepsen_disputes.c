@@ -266,7 +266,7 @@ static void accepts_both_versions_and_a_conflict_with_them(void **state)
 {
     clean(RUN(BET, VOID, LATER_WIN, PAID, TAKE("both"),
               TAKE("casino", .unrecorded = true, .fails = true,
-                   .response = ":error \"idempotency_conflict\"")));
+                   .response = ":error \"already_resolved\"")));
 }
 
 static void accepts_the_providers_rollback_of_a_voided_bet(void **state)

@@ -59,7 +59,7 @@ const TEXTS = new Map(Object.entries({
 export const VERSION_ERRORS = {
   choice_required: 'Staff have paid a missing win in this round, which may be the same money as a held win. ' +
     'Decide that held win first, on its own page.',
-  idempotency_conflict: 'Another version of this play has been taken, or waits for approval.',
+  idempotency_conflict: 'Another version of this play waits for approval.',
   settle_stands: 'Staff have paid a missing win in this round, which may be the same money as the voided win. ' +
     'This version can be taken once that payment is voided.',
 };

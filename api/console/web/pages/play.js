@@ -54,7 +54,9 @@ async function readStory(row) {
   const lookUp = (/** @type {string} */ id) => get(path`/transactions/${id}`, { provider: row.provider, player: row.player });
   /** @type {Entry} */
   const found = await lookUp(row.id);
-  const entry = found.transactions?.[0] ?? found;
+  const own = found.transactions?.[0] ?? found;
+  /** @type {Entry} */
+  const entry = own.type === 'rollback' && own.original ? await lookUp(own.original) : own;
   /** @type {Entry | undefined} */
   const bet = entry.bet ? await lookUp(entry.bet).catch(() => undefined) : undefined;
   const name = bet?.round ?? entry.round;
@@ -101,7 +103,7 @@ function render({ row, story, outlooks }) {
     pageHeader(`Voided play of ${player}`, { above: h('a', { href: href('attention', { queue: 'voided-plays' }) }, 'Voided plays') }),
     pendingApprovals(player),
     outlooks.some(({ hasEnded }) => hasEnded)
-      ? notice('info', 'This play has been decided, or the provider has sent more since.',
+      ? notice('info', 'This play has been decided, or has changed since.',
         h('a', { href: href('exceptions', { player }) }, 'Open exceptions'))
       : [
         h('p', {}, 'The provider has gone on with this play after staff voided a part of it. Read the provider’s game log, and take one version.'),

@@ -79,11 +79,11 @@ test('a voided win that is rolled back and booked anew is held, until an approve
   assert.deepEqual(await cashAndDebt(player), [90, 0]);
   const { body: { posted } } = await boss.approve(approval);
   assert.deepEqual([Number(posted[0].released), await cashAndDebt(player), await listed(player)], [400, [490, 0], []]);
-  assert.equal(outcome(await resolve('anna', row, { version: 'casino' })), 'idempotency_conflict');
+  assert.equal(outcome(await resolve('anna', row, { version: 'casino' })), 'already_resolved');
 });
 
 for (const round of ['r', undefined]) {
-  test(`a void since the row stops the provider's version, ${round ? 'in' : 'without'} a round`, async () => {
+  test(`a void replaces its play's row, and is not repeated once it is undone, ${round ? 'in' : 'without'} a round`, async () => {
     const player = await newPlayer('100');
     const { id: bet } = await play('bets', player, '10', { round });
     const [big, small] = [await play('wins', player, '5000', { bet, round }), await play('wins', player, '1', { bet, round })];
@@ -91,12 +91,14 @@ for (const round of ['r', undefined]) {
     await play('wins', player, '200', { bet, round });
     const [row] = await rowsOf(player, 'after_void');
     await voidEntry(player, big.id);
-    const { body } = await resolve('anna', row, { version: 'provider' });
-    assert.deepEqual(body.notices?.map(({ code, id }) => [code, id]), [['by_hand', `${big.id}:void`]]);
-    const { stderr } = await home.ctl('exception', 'resolve', `${row.seq}`, '--id', row.id, '--player', player, '--reason', reason);
+    assert.equal(outcome(await resolve('platform', row, { version: 'provider' })), 'stale');
+    const [newer, ...others] = await rowsOf(player, 'after_void');
+    assert.deepEqual([newer.id, Number(newer.amount), others], [`${big.id}:void`, 5201, []]);
+    const { stderr } = await home.ctl('exception', 'resolve', `${newer.seq}`, '--id', newer.id, '--player', player, '--reason', reason);
     assert.match(stderr, /decide it with `exception resolve SEQ VERSION`/);
-    assert.equal(outcome(await resolve('platform', row, { version: 'casino' })), 200);
-    assert.deepEqual(await cashAndDebt(player), [90, 0]);
+    assert.equal(outcome(await resolve('platform', newer, { version: 'provider' })), 200);
+    assert.equal(outcome(await post('platform', `transactions/${big.id}/void`, { provider: 'demo', player, reason })), 'stale');
+    assert.deepEqual(await cashAndDebt(player), [5291, 0]);
   });
 }
 
