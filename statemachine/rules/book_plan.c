@@ -81,14 +81,21 @@ static int64_t missing_cash(const struct money *m)
     return m->record.debit.kind == ACCOUNT_PLAYER && available < cash ? cash - available : 0;
 }
 
+/* The credit that covers a fee may have repaid a debt, have gone to a bonus, or come later in its
+ * request. The fee's rejection would stop that credit too. */
+static bool may_borrow(const struct money *m)
+{
+    return mode_lends(m->state) || m->options.may_overdraw ||
+           (m->options.is_fee && !is_legacy(m->state, LEGACY_LARGE_WINS_COVER_NO_FEE));
+}
+
 void money_transfer(struct money *m, enum shortfall shortfall, enum verdict *verdict)
 {
     struct record *r = &m->record;
     struct account cover = {ACCOUNT_HOUSE, slice_of("shortfall")};
     int64_t missing = missing_cash(m);
 
-    if (missing > 0 && shortfall == SHORTFALL_REJECT &&
-        (mode_lends(m->state) || m->options.may_overdraw)) {
+    if (missing > 0 && shortfall == SHORTFALL_REJECT && may_borrow(m)) {
         missing = 0;
         money_overdraw(m, verdict);
     }

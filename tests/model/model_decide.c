@@ -349,7 +349,7 @@ enum verdict model_pay(struct model *m, struct deed *d)
         verdict = model_move(m, d, d->debit, d->credit, d->asked);
     }
     if (verdict == VERDICT_APPLIED && d->debit.kind == ACCOUNT_PLAYER && !m->call.has_waiver &&
-        !model_lends_fee(m, c) &&
+        !model_may_owe_fee(m, c) &&
         model_available(m, c->player, c->currency) < d->asked - d->bonus.staked) {
         int64_t lacking = d->asked - model_available(m, c->player, c->currency);
 

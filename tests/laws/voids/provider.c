@@ -28,7 +28,8 @@ struct request {
     unsigned play, first_booking, n_items;
     unsigned bet; /* of its last item */
     struct text items;
-    bool has_bet, has_adjustment, has_rollback, takes, closes;
+    int64_t units; /* what its bookings give the player */
+    bool has_bet, has_adjustment, has_rollback, closes;
 };
 
 static struct request request_for(struct provider *p, unsigned play)
@@ -48,7 +49,7 @@ static unsigned book(struct request *r, enum command_type type, int64_t units, u
     struct provider *p = r->provider;
 
     assert(p->n_bookings < BOOKINGS_MAX);
-    r->takes |= units < 0;
+    r->units += units;
     r->bet = bet;
     p->bookings[p->n_bookings] =
         (struct booking){type, units, r->play, p->n_requests, bet, .stands = true};
@@ -136,13 +137,15 @@ static struct text line_of(const struct request *r)
                   r->closes ? "close round" : "", p->dialect.flags, r->items.chars);
 }
 
-/* A request that takes a stake or charge has not taken place if the wallet rejects it, and nor
- * has a rollback that must return a fee. Any other has, whatever the wallet answers. */
+/* A request that takes a stake, or charges more than it pays, has not taken place if the wallet
+ * rejects it, and nor has a rollback that must return a fee. Any other has, whatever the wallet
+ * answers: a win with a fee too. */
 static bool send(struct request *r)
 {
     struct provider *p = r->provider;
+    const bool takes = r->has_bet || r->units < 0;
     const bool has_taken_place = deliver(p->trial, line_of(r)) ||
-                                 (!r->takes && last_verdict(p->trial) != VERDICT_NOT_REVERSIBLE);
+                                 (!takes && last_verdict(p->trial) != VERDICT_NOT_REVERSIBLE);
 
     for (struct booking *b = p->bookings; b < p->bookings + p->n_bookings; b++) {
         b->line = b->request == p->n_requests ? p->trial->n_lines : b->line;

@@ -137,7 +137,7 @@ enum verdict model_overdraw(struct model *m, struct deed *d)
     int64_t missing = d->asked - d->bonus.staked - model_available(m, player, d->currency);
 
     return d->debit.kind == ACCOUNT_PLAYER && missing > 0 &&
-                   (m->call.has_waiver || model_lends_fee(m, d->c))
+                   (m->call.has_waiver || model_may_owe_fee(m, d->c))
                ? model_move(m, d, (struct account){ACCOUNT_DEBT, player}, d->debit, missing)
                : VERDICT_APPLIED;
 }

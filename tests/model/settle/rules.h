@@ -20,6 +20,8 @@ int64_t model_unreplaced(struct model *m, const struct record *settle,
 int64_t model_under_review(struct model *m, const struct record *r);
 /* Whether a settle has withheld the credits that should pay this fee. */
 bool model_lends_fee(struct model *m, const struct command *c);
+/* From level 11, a fee that finds too little cash for any other reason is lent too. */
+bool model_may_owe_fee(struct model *m, const struct command *c);
 /* After the move of a win or a positive adjustment. */
 enum verdict model_replace(struct model *m, struct deed *d);
 /* Plans the reversal of a settle, or of a win that followed one. */

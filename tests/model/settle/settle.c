@@ -313,6 +313,11 @@ bool model_lends_fee(struct model *m, const struct command *c)
     return c->type == COMMAND_ADJUST && m->call.has_fees && withheld;
 }
 
+bool model_may_owe_fee(struct model *m, const struct command *c)
+{
+    return model_lends_fee(m, c) || (m->level_11 && c->type == COMMAND_ADJUST && m->call.has_fees);
+}
+
 /* --- settling --- */
 
 static bool is_sole_play(struct model *m, const struct command *c, const struct record *bet)
