@@ -164,7 +164,7 @@ test('the reports follow a held win that is voided, taken again and voided again
   const { seq, id } = await play('wins', player, '20', { bet });
   await send('platform', `exceptions/${seq}/resolve`, { id, player, version: 'provider', reason: 'game log' });
   assert.deepEqual([await cashAndDebt(player), (await read(`held-wins?player=${player}`)).wins], [[2110, 0], []]);
-  await voidEntry(large);
+  await send('platform', `transactions/${large}/void`, { provider: 'demo', reason: 'wrong', if_seq: (await roundOf(player)).last_seq });
   assert.deepEqual([await cashAndDebt(player), (await roundOf(player)).voids.map(({ original }) => original)], [[110, 0], [large]]);
   const lines = await statement(player);
   assert.deepEqual(lines.filter(({ line }) => line === 'win_cancellation').map(({ cash, held }) => [Number(cash), Number(held)]), [[90, 0], [110, 0]]);

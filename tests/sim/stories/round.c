@@ -164,9 +164,12 @@ static bool has_won(const struct turn *t)
     const struct slot *side_win = &s->slots[SIDE_WIN];
     const unsigned place = s->slots[BET].place;
 
+    const bool is_of_next_play = round_is_result(s, WIN) &&
+                                 s->slots[WIN].place < s->slots[SIDE_BET].place &&
+                                 s->slots[SIDE_BET].place < side_win->place;
     const bool is_its_win = t->level < FEATURE_LEVEL_11 ? is_in_play(s, side_win, place)
-                            : is_current(s, BET)        ? is_current(s, SIDE_WIN)
-                                                        : side_win->place > place;
+                            : is_current(s, BET) ? is_current(s, SIDE_WIN)
+                                                 : side_win->place > place && !is_of_next_play;
 
     return stands(&s->slots[WIN]) || (stands(side_win) && is_its_win);
 }
@@ -269,6 +272,9 @@ static enum verdict roll_back(struct turn *t, unsigned slot)
     } else if (slot == REDO_BET) {
         return redo_bet(t);
     } else if (stands(original)) {
+        if (round_corrects_play(t->story, steps[slot].target)) {
+            round_expect_rebooking(t->story, steps[slot].target);
+        }
         t->story->slots[slot].moved = true;
         reverse(t, steps[slot].target, false);
     } else if (steps[steps[slot].target].type == COMMAND_BET) {
@@ -383,7 +389,7 @@ static enum verdict void_one(struct turn *t, unsigned slot, unsigned whole_play)
     struct slot *s = &t->story->slots[slot];
 
     if (stands(s)) {
-        const bool was_over = round_is_over(t->story);
+        const bool was_over = round_is_over(t->story) && !t->story->ended;
 
         s->voided = true;
         reverse(t, slot, true);
@@ -449,6 +455,9 @@ static enum verdict decide(struct turn *t, unsigned number)
     case COMMAND_ROUND_VOID:
         return void_round(t);
     case COMMAND_VOID:
+        if (t->level >= FEATURE_LEVEL_11 && stands(s) && s->voided) {
+            return VERDICT_VOID_UNDONE;
+        }
         if (t->level >= FEATURE_LEVEL_10 && m.first == BET && stands(s) && has_won(t)) {
             return VERDICT_BET_HAS_RESULT;
         }
@@ -488,6 +497,8 @@ static void write_retake(const struct story *s, unsigned message, struct command
         number = stands(bet) ? number_of(COMMAND_VOID, BET) : number_of(COMMAND_WIN, WIN);
     } else if (win->held) {
         number = number_of(COMMAND_WIN_RELEASE, WIN);
+    } else if (message == 2 && !stands(win)) { /* from level 11, a mere repeat voids nothing */
+        number = number_of(COMMAND_ROUND_VOID, NONE);
     }
     write_message(s, number, c, payload);
 }
@@ -498,6 +509,9 @@ static enum verdict decide_retake(struct turn *t, unsigned message)
     const bool of_bet = c->type == COMMAND_PLAY || slice_is(c->original, t->story->ids[BET]);
 
     (void)message;
+    if (c->type == COMMAND_ROUND_VOID) {
+        return void_round(t);
+    }
     return decide(t, number_of(c->type, of_bet ? BET : WIN));
 }
 

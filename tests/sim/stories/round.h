@@ -53,5 +53,9 @@ void round_join_void(struct story *s, unsigned slot, bool is_whole, unsigned who
 void round_join_round_void(struct story *s);
 /* The win that replaces this one may name only the round. */
 void round_expect_rebooking(struct story *s, unsigned win);
+/* Whether the win followed the first bet, and the provider has not taken it back. */
+bool round_is_result(const struct story *s, unsigned win);
+/* Whether the slot is a win without a bet, whose play has a voided stake. */
+bool round_corrects_play(const struct story *s, unsigned slot);
 
 #endif

@@ -126,6 +126,13 @@ unsigned round_find_play(struct story *s, unsigned slot)
     return s->ended || is_disputed(s, play) ? play : 0;
 }
 
+bool round_is_result(const struct story *s, unsigned win)
+{
+    const struct slot *e = &s->slots[win];
+
+    return e->place > s->slots[BET].place && (!e->reversed || e->by_staff);
+}
+
 void round_join_void(struct story *s, unsigned slot, bool is_whole, unsigned whole_play,
                      bool was_over)
 {
@@ -136,6 +143,8 @@ void round_join_void(struct story *s, unsigned slot, bool is_whole, unsigned who
     play = play != 0 ? play : whole_play;
     play = play != 0 || is_finished ? play : play_of_round(s);
     play = play != 0 ? play : new_play(s, false);
+    s->plays[play].has_result &=
+        slot != BET || is_whole || round_is_result(s, WIN) || round_is_result(s, SIDE_WIN);
     s->plays[play].has_result |= was_over || is_finished;
     round_join(s, play, slot);
     if (s->slots[first].play == 0) {
@@ -165,4 +174,13 @@ void round_expect_rebooking(struct story *s, unsigned win)
     if (play != 0 && (play_of_round(s) == 0 || (!s->ended && !is_disputed(s, s->play)))) {
         s->play = play;
     }
+}
+
+bool round_corrects_play(const struct story *s, unsigned slot)
+{
+    const unsigned members = s->plays[s->slots[slot].play].members;
+
+    return slot == SIDE_WIN && s->slots[slot].play != 0 &&
+           (((members & 1U << BET) && is_voided(&s->slots[BET])) ||
+            ((members & 1U << SIDE_BET) && is_voided(&s->slots[SIDE_BET])));
 }
