@@ -24,20 +24,21 @@ static size_t found_count(const struct bytes *list)
 }
 
 /* The nodes of a shard index the same entries, some seconds apart. The highest loss stands. */
-static void keep(struct bytes *list, const struct found *new)
+static void keep(struct bytes *list, const struct found *found)
 {
     for (size_t i = 0; i < found_count(list); i++) {
         struct found *old = &found_begin(list)[i];
 
-        if (old->shard == new->shard && strcmp(old->losing.provider, new->losing.provider) == 0 &&
-            strcmp(old->losing.currency, new->losing.currency) == 0) {
-            if (new->losing.loss_minor > old->losing.loss_minor) {
-                *old = *new;
+        if (old->shard == found->shard &&
+            strcmp(old->losing.provider, found->losing.provider) == 0 &&
+            strcmp(old->losing.currency, found->losing.currency) == 0) {
+            if (found->losing.loss_minor > old->losing.loss_minor) {
+                *old = *found;
             }
             return;
         }
     }
-    bytes_append(list, new, sizeof *new);
+    bytes_append(list, found, sizeof *found);
 }
 
 static bool take_answer(void *list, unsigned shard, uint64_t, struct cursor answer)

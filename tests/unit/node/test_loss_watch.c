@@ -7,6 +7,7 @@
 
 #include "node/reporting/indexer.h"
 #include "node/reporting/watch.h"
+#include "statemachine/base/alloc.h"
 #include "tests/unit/support/ledger_fixture.h"
 
 enum : int64_t { MINUTE = 60'000, DAY = MINUTE * 60 * 24 };
@@ -95,7 +96,7 @@ static size_t judge(struct casino *c)
  * so a surge pages above 5,000. */
 static int setup_casino(void **state)
 {
-    struct casino *c = *state = test_calloc(1, sizeof *c);
+    struct casino *c = *state = xcalloc(1, sizeof *c);
 
     *c = (struct casino){.currency = "EUR", .game = "book", .segment = ""};
     fixture_folder(c->directory);
@@ -119,7 +120,7 @@ static int teardown_casino(void **state)
     stop(c);
     database_remove(c->directory);
     fixture_remove(c->directory);
-    test_free(c);
+    free(c);
     return 0;
 }
 
