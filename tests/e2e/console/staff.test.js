@@ -107,7 +107,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     ['CSV', 'Details', 'Excel', 'Filter', 'Next', 'Pause', 'Previous', 'Run verification']);
 
   // Whatever the size of the ledger, a page reads single objects or lists with a limit.
-  const single = /\/v1\/(whoami|sso|staff-presets|dialects|cluster|shards|request-counts|ledger\/position)$/;
+  const single = /\/v1\/(whoami|sso|staff-presets|dialects|cluster|shards|request-counts|stops|losing|losses|ledger\/position)$/;
   const byId = /\/v1\/(players|providers|gateways|transactions|approvals|unallocated)\/[^/]+(\/balances|\/labels)?$/;
   for (const request of tab.requests.filter((each) => each.url().includes('/v1/'))) {
     const { pathname, searchParams } = new URL(request.url());
