@@ -70,7 +70,7 @@ test('the round leads to the versions, and an approver sees the row and the vers
   await anna.follow('Compare versions');
   await anna.perform('Take provider’s version', { Reason });
   await anna.button('Close', anna.dialog).click();
-  await anna.see('or waits for approval', anna.card('Casino’s version'));
+  await anna.see('Another version of this play waits for approval', anna.card('Casino’s version'));
   anna.assertNoErrors(REFUSED);
   await boss.open('approvals');
   await boss.follow('Provider’s version of a play');
@@ -222,4 +222,12 @@ test('a payout’s confirmation says who froze the player, and why', async () =>
   await anna.prepare('Confirm withdrawal', { Reason });
   await anna.see('Set by anna: “Stolen card”', anna.dialog.getByRole('region', { name: 'Notices' }));
   anna.assertNoErrors(/status of 422/);
+});
+
+test('a void that has become its play’s row leads to the versions', async () => {
+  const { bet } = await winAfterVoid('zoe');
+  await voidIt((await play('wins', 'zoe', '9000', { bet })).id);
+  await boss.open('attention', { queue: 'voided-plays' });
+  await boss.follow('Compare versions', rowOf(boss, 'zoe'));
+  assert.deepEqual(await leaves(boss), ['9,850.00 EUR', '100.00 EUR', '900.00 EUR']);
 });
