@@ -23,6 +23,8 @@ struct night {
     struct trial *trial;
     unsigned n_ids[PLAYERS]; /* a player's ids are its name and a number from 1 */
     int64_t gain_minor, eves_worth_minor;
+    int64_t
+        voided_minor; /* what staff's voids have added to the day's loss, as by a fee's return */
     bool has_rolled_back;
 };
 
@@ -157,7 +159,8 @@ static void judge(struct night *n)
     sometimes(t, n->gain_minor > max_loss_minor, "the players gain more than max_loss");
     if (t->run.level >= FEATURE_LEVEL_11) {
         expect(t, n->gain_minor <= loss_minor, "the players gain no more than the reported loss");
-        expect(t, loss_minor <= 2 * max_loss_minor, "the loss is at most twice max_loss");
+        expect(t, loss_minor - n->voided_minor <= 2 * max_loss_minor,
+               "the loss without staff's part is at most twice max_loss");
     }
 }
 
@@ -180,7 +183,10 @@ static void staff_decide(struct night *n, unsigned player)
 
     if (stands(n, id, COMMAND_WIN)) {
         optional(t, "do office {void reason=x|win_release} provider=thief original=%s", id.chars);
-        n->gain_minor += MIN(reported_loss_minor(t) - before_minor, 0);
+        const int64_t added_minor = reported_loss_minor(t) - before_minor;
+
+        n->gain_minor += MIN(added_minor, 0);
+        n->voided_minor += MAX(added_minor, 0);
     }
 }
 
@@ -206,7 +212,7 @@ static void play_day(struct night *n)
 {
     struct trial *t = n->trial;
 
-    n->gain_minor = 0;
+    n->gain_minor = n->voided_minor = 0;
     n->has_rolled_back = false;
     for (unsigned i = 0; i < REQUESTS_A_DAY && t->violation_line == 0; i++) {
         const unsigned player = one_in(t, 5) ? EVE : one_in(t, 2) ? ANN : BEN;
