@@ -156,10 +156,10 @@ static bool needs_session(struct model *m, const struct command *c)
     if (acts_as_bet(m, c)) {
         return model_lacks_session(m, c);
     }
-    /* A fee that is lent takes the player's own money, which any session allows. */
+    /* Below level 11, a fee that is lent takes the player's own money, which any session allows. */
     const struct command any = {.principal = c->principal, .player = c->player};
 
-    return c->negative && model_lends_fee(m, c) && model_lacks_session(m, &any);
+    return !m->level_11 && c->negative && model_lends_fee(m, c) && model_lacks_session(m, &any);
 }
 
 enum verdict model_provider_policy(struct model *m, struct deed *d)
