@@ -417,9 +417,18 @@ static void test_keys(void **state)
     assert_int_equal(key.created_at_ms, 1000);
     assert_int_equal(answer_next_key(&back, &key, &fault), 0);
 
-    a = (struct answer){.scale = SCALE_MAX};
+    a = (struct answer){.scale = SCALE_MAX, .ceilings = {CEILING_NONE, CEILING_NONE}};
     answers(&a, QUERY_CURRENCY, &back, &out);
     assert_int_equal(back.scale, SCALE_MAX);
+    assert_int_equal(back.ceilings.max_loss_minor, CEILING_NONE);
+    /* The ceilings are an optional end, so one truncation is a valid answer. */
+    a.ceilings.max_loss_minor = 1000;
+    bytes_clear(&out);
+    answer_encode(&a, QUERY_CURRENCY, &out);
+    refuses_more(decode_answer, &out);
+    assert_int_equal(answer_decode(out.base, out.len, &back, &fault), 0);
+    assert_int_equal(back.ceilings.max_win_minor, CEILING_NONE);
+    assert_int_equal(back.ceilings.max_loss_minor, 1000);
     bytes_release(&keys);
     bytes_release(&out);
 }
