@@ -93,8 +93,13 @@ test('a stop of payouts reaches an open page, and a misspelled game gets a warni
   await operator.perform('Set stop', { Reason });
   await anna.see('Payouts are stopped for the gateway bank.', banner(anna));
   await anna.open('transaction', { id: withdrawal, gateway: 'bank', player: 'alice' });
-  await anna.prepare('Confirm withdrawal', { Reason });
-  await anna.see('Payouts are stopped', anna.dialog);
+  // Whoever has paid already must be able to say so, or the hold would expire.
+  const note = await anna.prepare('Confirm withdrawal', { Reason });
+  await anna.see('Payouts are stopped, or the gateway is disabled, so do not pay this out. Go on only if it has been paid already.', anna.dialog);
+  await note.click();
+  await anna.see('once an operator has allowed payouts again', anna.dialog);
+  const { state, confirmation_refused: refused } = await read(`transactions/${withdrawal}?gateway=bank`);
+  assert.deepEqual([state, refused.code], ['pending', 'payouts_stopped']);
   anna.assertNoErrors(/status of 422/);
 
   await operator.open('stops');

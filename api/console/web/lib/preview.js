@@ -58,8 +58,16 @@ const dryRun = (call) => request({ ...call, body: { ...Object(call.body), max_wr
   if (!(error instanceof ApiError && error.problem.code === 'upgrade_required')) throw error;
 });
 
-/** The ledger notes a confirmation that one of these refuses, and then keeps the hold. */
-const DELAYS = ['player_frozen', 'withdrawals_locked', 'player_in_debt'];
+/**
+ * The ledger notes a confirmation that one of these refuses, and then keeps the hold.
+ * @type {Record<string, {cause: string, setting?: 'frozen' | 'withdrawals_locked'} | undefined>}
+ */
+const DELAYS = {
+  player_frozen: { cause: 'The player is frozen', setting: 'frozen' },
+  withdrawals_locked: { cause: 'The player’s withdrawals are locked', setting: 'withdrawals_locked' },
+  player_in_debt: { cause: 'The player has a debt' },
+  payouts_stopped: { cause: 'Payouts are stopped, or the gateway is disabled' },
+};
 
 const ONLY_NOTED = 'This books nothing. It only notes that the payout may have been made, and keeps the amount on hold.';
 
@@ -70,11 +78,10 @@ const ONLY_NOTED = 'This books nothing. It only notes that the payout may have b
  * @returns {Promise<Change>}
  */
 async function delayedPayout(change, error) {
-  const code = error instanceof ApiError && error.problem.code;
-  if (change.type !== 'withdrawal_confirm' || change.approval || !code || !DELAYS.includes(code)) throw error;
-  const cause = { player_frozen: 'The player is frozen', withdrawals_locked: 'The player’s withdrawals are locked' }[code] ?? 'The player has a debt';
-  const settings = code === 'player_in_debt' ? []
-    : await readSettings(change.player ?? '', code === 'player_frozen' ? 'frozen' : 'withdrawals_locked').catch(() => []);
+  const delay = error instanceof ApiError && DELAYS[error.problem.code ?? ''];
+  if (change.type !== 'withdrawal_confirm' || change.approval || !delay) throw error;
+  const { cause, setting } = delay;
+  const settings = setting ? await readSettings(change.player ?? '', setting).catch(() => []) : [];
   const detail = settings.map(({ principal, reason }) => `Set by ${principal}${reason ? `: “${reason}”` : ''}`).join(' · ');
   return { ...change, result: ONLY_NOTED, notices: [{ text: `${cause}, so do not pay this out. Go on only if it has been paid already.`, detail }] };
 }
