@@ -5,8 +5,8 @@
  * - A paid win counts in full, even if it repays debt from before its request.
  * - A reversal or a fee counts only the money that moves. A rollback that takes 100 and leaves a
  *   debt of 900 makes room for 100.
- * - A held win and its fee never count, not even when staff release or void them. The provider's
- *   return of that fee counts only what it pays beyond what the fee has taken that day.
+ * - A held win never counts, not even when staff release or void it. Neither does its fee. The
+ *   fee's return or void counts only what it pays beyond what the fee has taken that day.
  *
  * ceilings.c holds a win that would take the loss above max_loss. A returned stake cannot be held,
  * and without a bound of its own it would undo the ceiling: bet 100, win 100, roll the bet back,
@@ -168,6 +168,20 @@ static bool undoes_hold(const struct money *m)
     return request.has_held;
 }
 
+/* What staff's void of a held win's fee counts. If the fee became debt, a refund may have repaid
+ * that debt without counting. */
+static wide_sum count_voided_fee(const struct money *m, wide_sum moved_minor)
+{
+    const struct record *fee = &m->original.record;
+
+    if (fee->type != COMMAND_ADJUST || fee->debit.kind != ACCOUNT_PLAYER) {
+        return 0;
+    }
+    const bool is_of_today = fee->at_ms / MS_PER_DAY == m->state->clock_ms / MS_PER_DAY;
+
+    return MAX(moved_minor + (is_of_today ? record_credit_to_player(fee) : 0), 0);
+}
+
 /* The debt from before the request that the request's credits have repaid. A withdrawn win of 600
  * that is corrected to 590 makes a debt and repays most of it, which is none of that. */
 static wide_sum old_debt_repaid(const struct request_loss *request)
@@ -189,7 +203,10 @@ static wide_sum count_step(const struct money *m, wide_sum paid_minor, struct re
         return 0;
     }
     if (undoes_hold(m)) {
-        request->returned_minor += is_by_staff(m) ? 0 : moved_minor;
+        if (is_by_staff(m)) {
+            return count_voided_fee(m, moved_minor);
+        }
+        request->returned_minor += moved_minor;
         return 0;
     }
     if (r->type == COMMAND_ROLLBACK) {
