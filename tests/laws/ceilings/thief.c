@@ -23,8 +23,7 @@ struct night {
     struct trial *trial;
     unsigned n_ids[PLAYERS]; /* a player's ids are its name and a number from 1 */
     int64_t gain_minor, eves_worth_minor;
-    int64_t
-        voided_minor; /* what staff's voids have added to the day's loss, as by a fee's return */
+    int64_t voided_minor; /* what staff's voids have added to the day's loss */
     bool has_rolled_back;
 };
 
