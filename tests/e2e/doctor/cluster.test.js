@@ -26,7 +26,8 @@ before(async () => {
   clock = fakeClock(cluster);
   await cluster.start();
   await cluster.seed();
-  await cluster.ctlOk('provider', 'set', 'demo', '--profile', 'strict', '--max-win', 'EUR:1000', '--max-loss', 'EUR:5000');
+  await cluster.ctlOk('currency', 'set', 'EUR', '--max-win', '1000', '--max-loss', '5000');
+  await cluster.ctlOk('provider', 'set', 'demo', '--profile', 'strict');
   await cluster.ctlOk('gateway', 'set', 'bank', '--profile', 'strict');
   await cluster.addPlayer('alice', '10');
   standby = cluster.newNode();
