@@ -50,6 +50,7 @@ export function callsOf(today, entry) {
     ['overview: position', 'ledger/position'],
     list('overview: newest entries', 'ledger', { from: entry.seq - 9, limit: 10 }),
     ['overview: cluster', 'cluster'],
+    ...['stops', 'losing', 'losses'].map((path) => [`stops: ${path}`, path]),
     report('attention: stuck rounds', 'exceptions', stuck),
     report('attention: without six providers', 'exceptions', { ...stuck, exclude_provider: SILENT.join() }),
     report('attention: of one segment', 'exceptions', { ...stuck, segment: BRANDS[0] }),
