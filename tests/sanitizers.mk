@@ -11,10 +11,10 @@ asan: asan-programs ## unit tests, scenarios, model, failed reads and fuzz corpo
 
 asan-programs:
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
-	    $(call with_asan,$(UNIT_TESTS) $(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
+	    $(call with_asan,$(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
 
 asan-unit:
-	@$(MAKE) --no-print-directory $(ASAN) unit
+	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) unit
 
 # The model's logs take too long under ASan, so their failed reads are tried without it.
 MODEL_LOGS := %/model.zst

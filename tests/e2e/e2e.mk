@@ -36,9 +36,12 @@ e2e-asan: ## the shard, report, dialect, launch, archive and restore end-to-end 
 e2e-sanitized: $(BINARIES) $(SITE) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS)
 	@TEST_JOBS=4 FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
 
-# These keep a core busy for a minute each. Among the others, they would take several times as long.
-# The last one has a browser, which needs most of a second core.
-E2E_LONG := $(addprefix tests/e2e/,alerts/outages.test.js archive/years.test.js console/two-people.test.js)
+# Each of these takes several times the CPU time of an ordinary file. `make e2e ONLY=` runs them too.
+E2E_LONG := $(patsubst %,tests/e2e/%.test.js,alerts/outages analysis/totals \
+    $(addprefix archive/,mishaps room s3 years) console/two-people dev/florin-dev \
+    files/safeguards files/workbook full-store $(addprefix large-store/,held-log hold lost-sender) \
+    proxy-file repeated-updates $(addprefix reports/,due-diligence property rebuild threads) \
+    $(addprefix restore/,follow overlap remote second-attempt shards site) slow-apply)
 
 # `make check-slow` has the first two, and `make release-check` the third.
 e2e-check:

@@ -32,7 +32,8 @@ for first in $(seq "$first_seed" 250 $((first_seed + 2999))); do
 done
 
 piece lint 60m git_history "${make[@]}" lint ALL=1
-piece e2e-long 30m '' "${parallel[@]}" e2e-long
+piece asan-unit 60m '' "${make[@]}" asan-unit
+piece e2e-long 60m '' "${parallel[@]}" e2e-long
 piece e2e-asan 90m '' "${parallel[@]}" e2e-asan
 piece failpoints 30m '' "${parallel[@]}" failpoints
 piece flips-check 30m '' "${parallel[@]}" flips-check

@@ -28,7 +28,7 @@ unit: $(filter-out $(SKIP_TESTS),$(CHOSEN_TESTS)) ## the unit tests, or those of
 	$(if $^,,$(error DIR=$(DIR) has no unit tests; name a top folder, such as api))
 	@$(run_unit)
 
-# `make check-slow` runs all of them, with the sanitizers.
+# `make release-check` runs all of them, with the sanitizers.
 unit-check: $(filter-out $(SLOW_TESTS),$(UNIT_TESTS))
 	@$(run_unit)
 
