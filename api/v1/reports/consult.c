@@ -75,8 +75,10 @@ static enum consultation read_rows(struct report_run *run, unsigned shard,
     return rc == 0 ? CONSULTED : CONSULT_FAILED;
 }
 
-enum consultation report_consult(const struct exchange *x, unsigned shard, const char *report,
-                                 const char *query, unsigned wait_ms, struct report_table *table)
+/* Sets `next` to the value of `after` for the following page, or to nothing. */
+static enum consultation read_page(const struct exchange *x, unsigned shard, const char *report,
+                                   const char *query, unsigned wait_ms, struct report_table *table,
+                                   char next[static PARAMETER_TEXT_MAX + 1])
 {
     struct job *job = xcalloc(1, sizeof *job);
     struct exchange *asked = &job->x;
@@ -102,12 +104,53 @@ enum consultation report_consult(const struct exchange *x, unsigned shard, const
 
     job->request.query.interruption = interruption;
     job->request.query.context = &job->run;
-    report_table_init(table, slice_of(""), MAX(job->request.limit, 1));
+    report_table_init(table, job->request.after, MAX(job->request.limit, 1));
     const enum consultation result = rc == 0 ? read_rows(&job->run, shard, table) : CONSULT_FAILED;
 
+    next[0] = '\0';
+    if (result == CONSULTED && table->more) {
+        report_cursor_encode(&job->request.query, table->rows[table->n_rows - 1], next);
+    }
+    table->after = slice_of(""); /* it borrows from the request */
     report_close_parts(&job->run);
     report_request_release(&job->request);
     free(job);
+    return result;
+}
+
+enum consultation report_consult(const struct exchange *x, unsigned shard, const char *report,
+                                 const char *query, unsigned wait_ms, struct report_table *table)
+{
+    char next[PARAMETER_TEXT_MAX + 1];
+
+    return read_page(x, shard, report, query, wait_ms, table, next);
+}
+
+enum consultation report_consult_all(const struct exchange *x, unsigned shard, const char *report,
+                                     const char *query, unsigned wait_ms,
+                                     bool (*visit)(void *context, const struct report_row *row),
+                                     void *context)
+{
+    char next[PARAMETER_TEXT_MAX + 1] = "";
+    struct bytes paged = {0};
+    enum consultation result;
+
+    do {
+        struct report_table table;
+
+        bytes_clear(&paged);
+        bytes_append(&paged, query, strlen(query));
+        if (next[0] != '\0') {
+            report_query_add(&paged, "after", slice_of(next));
+        }
+        bytes_append_u8(&paged, '\0');
+        result = read_page(x, shard, report, (const char *)paged.base, wait_ms, &table, next);
+        for (size_t i = 0; result == CONSULTED && i < table.n_rows; i++) {
+            result = visit(context, table.rows[i]) ? CONSULTED : CONSULT_ENDED;
+        }
+        report_table_release(&table);
+    } while (result == CONSULTED && next[0] != '\0');
+    bytes_release(&paged);
     return result;
 }
 
