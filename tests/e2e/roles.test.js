@@ -78,6 +78,10 @@ const ACCESS = {
     DELETE /v1/sessions/{session}
     POST /v1/sessions/{session}/rotate
     POST /v1/transactions/{id}/void
+    POST /v1/bulk-jobs
+    POST /v1/bulk-jobs/{id}/run
+    POST /v1/bulk-jobs/{id}/stop
+    POST /v1/bulk-jobs/{id}/resume
     POST /v1/wins/{id}/release`,
   'platform operator auditor': `
     GET /v1/approvals
@@ -87,6 +91,9 @@ const ACCESS = {
     GET /v1/players/{player}/bonuses
     GET /v1/players/{player}/bonuses/{id}
     GET /v1/game-weights
+    GET /v1/bulk-jobs
+    GET /v1/bulk-jobs/{id}
+    GET /v1/bulk-jobs/{id}/rows
     GET /v1/stops
     GET /v1/losses
     GET /v1/players/{player}/free-rounds

@@ -113,6 +113,8 @@ static void other_roles(struct attack *a)
         {"POST", "/v1/stops", RIVAL_KEY},       {"POST", "/v1/stops/1/lift", RIVAL_KEY},
         {"POST", "/v1/stops", AUDITOR_KEY},     {"POST", "/v1/stops/1/lift", GATEWAY_KEY},
         {"GET", "/v1/losses", RIVAL_KEY},       {"PATCH", "/v1/currencies/EUR", RIVAL_KEY},
+        {"POST", "/v1/bulk-jobs", RIVAL_KEY},   {"POST", "/v1/bulk-jobs/1/run", AUDITOR_KEY},
+        {"GET", "/v1/bulk-jobs", RIVAL_KEY},    {"GET", "/v1/bulk-jobs/1/rows", GATEWAY_KEY},
     };
     const char *platform = a->cluster.platform_key;
     const char *operator = a->cluster.operator_key;

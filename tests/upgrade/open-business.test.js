@@ -174,12 +174,19 @@ test('before the raise, nothing is stopped, and no stop or ceiling can be set', 
   for (const cluster of [home, s2]) {
     assert.deepEqual(await cluster.ok('operator', 'GET', '/v1/stops'), { stops: [] });
     for (const [method, path, body] of [
-      ['POST', 'stops', { what: 'bets', all: true, reason: 'Bug' }], ['POST', 'stops/0123456789ab/lift', {}], ['GET', 'losses'],
+      ['POST', 'stops', { what: 'bets', all: true, reason: 'Bug' }], ['POST', 'stops/0123456789ab/lift', {}], ['GET', 'losses'], ['GET', 'bulk-jobs'],
       ['PATCH', 'currencies/EUR', { max_win: '5' }], ['POST', 'currencies', { code: 'SEK', max_loss: '5' }],
       ['PATCH', 'providers/demo', { max_loss: euros('5') }],
     ]) assert.equal(outcome(await cluster.request('operator', method, `/v1/${path}`, body)), 'upgrade_required', path);
   }
   for (const shard of SHARDS) await winAtMorning(shard, '700');
+});
+
+test('before the raise, no job starts, and no service key gets an allowance', async () => {
+  const job = { id: 'early', operation: 'lock', reason: 'Bug', file: { csv: 'player\nann\n' } };
+  assert.equal(outcome(await home.request('platform', 'POST', '/v1/bulk-jobs', job)), 'upgrade_required');
+  const key = { principal: 'crm', role: 'platform', scopes: ['corrections'], service: true, allowance: euros('5') };
+  assert.equal(outcome(await home.request('operator', 'POST', '/v1/keys', key)), 'upgrade_required');
 });
 
 test('before the raise, no shard can be added', async () => {

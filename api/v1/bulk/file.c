@@ -281,7 +281,7 @@ int bulk_file_read(const struct bulk_file *file, struct fault *fault)
     }
     options.is_column = is_column;
     options.context = file;
-    options.one_cell_is_row = true;
+    options.one_cell_is_row = !bulk_moves_money(file->operation);
     int rc = csv_table_open(&r.table, text, &options, fault) != 0 ? -1 : read_header(&r);
 
     while (rc == 0 && (rc = csv_table_next(&r.table, fault)) == 1) {

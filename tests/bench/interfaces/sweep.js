@@ -1,6 +1,7 @@
 // Runs the cases on a site, and takes the median of each one's trials.
 import { median } from '../reports/support.js';
 import books, { LONGER } from './cases/books.js';
+import bulk from './cases/bulk.js';
 import cluster from './cases/cluster.js';
 import pages from './cases/console.js';
 import lookups from './cases/lookups.js';
@@ -20,7 +21,7 @@ const BUDGET_MS = 400;
 /** The reads come first, while nothing runs in the background. The last cases change the cluster. @type {Case[]} */
 export const CASES = [
   ...[lookups, reports, pages, books].flat(2).map((each) => ({ ...each, reads: true })),
-  ...[money, players, setup, cluster].flat(2),
+  ...[money, bulk, players, setup, cluster].flat(2),
   LONGER,
 ];
 

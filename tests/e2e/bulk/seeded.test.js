@@ -16,9 +16,9 @@ import { minor, seededRandom } from '../support/util.js';
 import { CHANGES, fundsOf, reason, resultOf, rowsOf, run, savedResult } from './support.js';
 import { OPERATIONS, Twins } from './twins.js';
 
-const [FIRST, LAST = FIRST] = (process.env.SEEDS ?? '1-15').split('-').map(Number);
+const [FIRST, LAST = FIRST] = (process.env.SEEDS ?? '1-16').split('-').map(Number);
 // Their number shares no factor with that of the operations, so the seeds meet every pair.
-const MISHAPS = ['none', 'kill', 'colleague', 'rollbacks', 'stop', 'restore', 'same rows'];
+const MISHAPS = ['none', 'kill', 'colleague', 'rollbacks', 'stop', 'restore of home', 'restore of s2', 'same rows'];
 
 const site = await startShards(2, { nodes: 1, config: { request_timeout: '30s' } });
 after(() => site.stop());
@@ -63,24 +63,23 @@ async function backUp(shard, name) {
     site.shards[shard].write('operator.key', home.keys.operator);
     await restoreInto(site.shards[shard], file, []);
     await home.ctlOk('shard', 'repair', '--timeout', '90s');
-    reached.add(`restore of ${shard}`);
   };
 }
 
 /** Starts the job and lets the mishap happen. Resolves to the funds before the first row. */
 async function disturb(twins, person, job, mishap) {
   const { int, pick } = twins.random;
-  const shard = pick(Object.keys(site.shards));
+  const [, restored] = mishap.split('restore of ');
   const isBackedUpEarly = twins.chance(50);
   let before = await fundsOfSide(twins, 'job');
-  let restore = mishap === 'restore' && isBackedUpEarly && (await backUp(shard, job.id));
+  let restore = restored && isBackedUpEarly && (await backUp(restored, job.id));
 
   await obtain(person, 'bulk-jobs', job, async () => {
     assert.equal(await run(home, senior.credential, job.id), 'unknown_bulk_job');
     assert.deepEqual(await fundsOfSide(twins, 'job'), before, 'a row has run before the approval');
   });
   if (mishap === 'kill') {
-    const [node] = site.shards[shard].nodes;
+    const [node] = pick(Object.values(site.shards)).nodes;
     const running = home.nodes[0].request(person.credential, 'POST', `/v1/bulk-jobs/${job.id}/run`).catch(() => {});
     for (let polls = int(4); polls > 0; polls--) await node.request(null, 'GET', '/readyz');
     await node.kill();
@@ -93,8 +92,8 @@ async function disturb(twins, person, job, mishap) {
     before = await fundsOfSide(twins, 'job');
   } else if (mishap === 'stop') {
     await Promise.all([twins.chance(50) && run(home, person.credential, job.id), colleague.post(`bulk-jobs/${job.id}/stop`, { reason })]);
-  } else if (mishap === 'restore') {
-    restore ||= await backUp(shard, job.id);
+  } else if (restored) {
+    restore ||= await backUp(restored, job.id);
     assert.equal(await run(home, person.credential, job.id), 'finished');
     await restore();
   }
@@ -179,8 +178,19 @@ for (let seed = FIRST; seed <= LAST; seed++) {
   });
 }
 
+test('a job of corrections is refused for an open exception on any shard', async () => {
+  await site.addPlayer('owed', 's2', '100');
+  const money = { player: 'owed', currency: 'EUR', amount: '5' };
+  await home.ok('provider', 'POST', '/v1/bets', { id: 'voided', ...money });
+  await home.ok('platform', 'POST', '/v1/transactions/voided/void', { provider: 'demo', player: 'owed', reason });
+  await home.ok('provider', 'POST', '/v1/wins', { id: 'late', ...money, amount: '12', bet: 'voided' });
+  const job = { id: 'owed', operation: 'correction', reason, dry_run: true, file: { csv: 'player,currency,amount\nowed,EUR,7\n' } };
+  assert.match((await senior.post('bulk-jobs', job)).body.detail, /line 2 .* open exception after_void/);
+  assert.equal((await senior.post('bulk-jobs', { ...job, include: ['exception'] })).body.preview.applied, 1);
+});
+
 test('the seeds have reached every case, and the books are right', async () => {
-  const cases = ['approval', 'resume', 'restore of home', 'restore of s2', 'applied', 'already_done', 'insufficient_funds', 'too_many_rows', 'change of held', 'change of bonus', 'change of debt'];
-  if (LAST - FIRST >= 14) assert.deepEqual(cases.filter((each) => !reached.has(each)), []);
+  const cases = ['approval', 'resume', 'applied', 'already_done', 'insufficient_funds', 'too_many_rows', 'change of held', 'change of bonus', 'change of debt'];
+  if (LAST - FIRST >= 15) assert.deepEqual(cases.filter((each) => !reached.has(each)), []);
   await home.ctlOk('verify');
 });

@@ -1,5 +1,6 @@
 // What each operation needs in order to succeed. `@` stands for a name that is new in every trial.
 // Each trial finds the player `@` with the deposit `@-in`.
+import { boundary } from '../bulk/support.js';
 import { euros } from '../staff/desk.js';
 import { event, payment } from '../support/providers/adyen.js';
 
@@ -36,6 +37,10 @@ const disputed = { given: [bet], from: ({ seq }) => ({ if_seq: seq }) };
 const waiting = { given: [post('agent', 'corrections', money('@', '5', { reason }))], from: ({ approval }) => ({ path: approval }) };
 const takeBack = { samples: { original: '@-in' } };
 const stray = { given: [({ adyen, name }) => adyen.deliver(payment(name, 'nobody', 500))], samples: { gateway: 'adyen' } };
+
+const JOB_FILE = { csv: 'player,currency,amount\n@,EUR,1\n' };
+const job = post('platform', 'bulk-jobs', { id: '@', operation: 'correction', reason, file: JOB_FILE });
+const ofWins = (operation) => ({ operation, provider: 'demo', file: undefined });
 
 async function liftStops({ call }) {
   for (const { id } of (await call('operator', 'GET', '/v1/stops')).stops) await call('operator', 'POST', `/v1/stops/${id}/lift`);
@@ -81,6 +86,13 @@ export const SITUATIONS = {
   reverseRefund: { given: [pay('refunds', '@', takeBack.samples)] },
   confirmWithdrawal: { given: [hold] }, cancelWithdrawal: { given: [hold] },
   returnWithdrawal: { given: [hold, post('gateway', 'withdrawals/@/confirm', {})] },
+  startBulkJob: {
+    given: [post('provider', 'wins', money('@-won', '5', { game: 'slot-a' })), async () => ({ to: await boundary() })],
+    samples: { from: '2020-01-01T00:00:00Z', csv: JOB_FILE.csv, encoding: 'UTF-8', separator: ',', header_line: '1', player_column: 'player', currency_column: 'currency', amount_column: 'amount' },
+    from: ({ to }) => ({ to }),
+    needs: { '.*': { operation: 'correction', file: JOB_FILE }, 'file.*': JOB_FILE, select: ofWins('lock'), terms: { operation: 'bonus' } },
+  },
+  stopBulkJob: { given: [job] }, resumeBulkJob: { given: [job] },
   approveOperation: waiting, rejectOperation: waiting,
   setRates: { samples: { base: 'USD', date: '2024-01-02', rate: '0.9' } },
   resolveDifferences: {

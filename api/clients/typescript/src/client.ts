@@ -30,7 +30,7 @@ function actsAgain(route: string, body: unknown): boolean {
   // The first `active` can end a self-exclusion. A second would lift the block beneath it.
   if (route === '/v1/players/{player}') return status === 'active' && !revision;
   if (route === '/v1/keys') return !key;
-  return ['/v1/cluster/transfer', '/v1/sso/finish'].includes(route);
+  return ['/v1/cluster/transfer', '/v1/sso/finish', '/v1/bulk-jobs/{id}/resume'].includes(route);
 }
 
 /** The parameter that takes a page's `next`. */

@@ -99,9 +99,9 @@ static int show_job(struct ctl *ctl, const char *id, bool judges)
     }
     return rc == CTL_OK && judges && left > 0
                ? ctl_fail(CTL_REFUSED,
-                          "%lld rows were not applied; list them with: florinctl bulk show %s "
+                          "%lld %s not applied; list them with: florinctl bulk show %s "
                           "--output FILE",
-                          (long long)left, id)
+                          (long long)left, left == 1 ? "row was" : "rows were", id)
                : rc;
 }
 
