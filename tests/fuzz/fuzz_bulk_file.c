@@ -50,6 +50,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         read_file(bytes, operation, operation == BULK_BONUS ? "EUR" : "");
     }
     bulk_command_valid(&(struct command){COMMAND_BULK_ROWS, .payload = bytes});
-    bulk_command_valid(&(struct command){COMMAND_BULK_START, .id = slice_of("a"), .payload = bytes});
+    bulk_command_valid(
+        &(struct command){COMMAND_BULK_START, .id = slice_of("a"), .payload = bytes});
     return 0;
 }

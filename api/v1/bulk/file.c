@@ -7,6 +7,7 @@
  *   rows that were applied: a player whom someone else had locked before thus stays locked. */
 #include "api/v1/bulk/file.h"
 
+#include <ctype.h>
 #include <inttypes.h>
 #include <sys/param.h>
 
@@ -167,27 +168,41 @@ static int is_wanted(const struct reader *r)
     return csv_cell_error(&r->table, r->state, r->fault, "is no state of a job's row");
 }
 
-static int read_currency(const struct reader *r, struct bulk_row *row)
+/* Takes the code as it is written, or else in capitals, which go to `storage`. Returns 1, 0 or -1.
+ */
+static int find_currency(const struct bulk_file *file, struct slice code, struct bulk_row *row,
+                         char storage[static CURRENCY_CODE_MAX])
 {
-    const struct bulk_file *file = r->file;
-    const int column = r->columns[BULK_CURRENCY];
-
-    row->currency = column != CSV_NO_COLUMN ? csv_text(&r->table, column) : file->currency;
-    if (file->currency.len > 0 && row->currency.len == 0) {
-        row->currency = file->currency;
+    if (!id_valid(code) || code.len > CURRENCY_CODE_MAX) {
+        return 0;
     }
-    if (file->currency.len > 0 && !slice_equal(row->currency, file->currency)) {
+    const int found = file->find_scale(file->context, code, &row->scale);
+
+    for (size_t i = 0; i < code.len; i++) {
+        storage[i] = (char)toupper((unsigned char)code.base[i]);
+    }
+    row->currency = found != 0 ? code : (struct slice){storage, code.len};
+    return found != 0 ? found : file->find_scale(file->context, row->currency, &row->scale);
+}
+
+static int read_currency(const struct reader *r, struct bulk_row *row,
+                         char storage[static CURRENCY_CODE_MAX])
+{
+    const struct slice given = r->file->currency;
+    const int column = r->columns[BULK_CURRENCY];
+    const struct slice cell = csv_text(&r->table, column);
+
+    if (given.len > 0 && cell.len > 0 && !csv_same_name(cell, given)) {
         return csv_cell_error(&r->table, column, r->fault, "differs from --currency");
     }
-    const int found = id_valid(row->currency) && row->currency.len <= CURRENCY_CODE_MAX
-                          ? file->find_scale(file->context, row->currency, &row->scale)
-                          : 0;
+    const int found = find_currency(r->file, given.len > 0 ? given : cell, row, storage);
 
-    if (found == 0 && column == CSV_NO_COLUMN) {
-        return fault_set(r->fault, "--currency is no currency of the ledger");
+    if (found != 0) {
+        return MIN(found, 0);
     }
-    return found == 0 ? csv_cell_error(&r->table, column, r->fault, "is no currency of the ledger")
-                      : MIN(found, 0);
+    return given.len > 0
+               ? fault_set(r->fault, "--currency is no currency of the ledger")
+               : csv_cell_error(&r->table, column, r->fault, "is no currency of the ledger");
 }
 
 static int read_amount(struct reader *r, struct bulk_row *row)
@@ -240,7 +255,7 @@ static int read_row(struct reader *r)
     const bool moves_money = bulk_moves_money(file->operation);
     struct bulk_row row = {.amount_minor = 0};
     struct csv_table *t = &r->table;
-    char id[ID_MAX + 1];
+    char id[ID_MAX + 1], currency[CURRENCY_CODE_MAX];
 
     if (is_total(r)) {
         return 0;
@@ -257,8 +272,8 @@ static int read_row(struct reader *r)
     if (!long_id_valid(row.player)) {
         return csv_cell_error(t, r->columns[BULK_PLAYER], r->fault, "is no player's id");
     }
-    if (moves_money &&
-        (read_currency(r, &row) != 0 || read_amount(r, &row) != 0 || read_id(r, &row, id) != 0)) {
+    if (moves_money && (read_currency(r, &row, currency) != 0 || read_amount(r, &row) != 0 ||
+                        read_id(r, &row, id) != 0)) {
         return -1;
     }
     /* A spreadsheet of cashback also lists the players who get none. */

@@ -18,14 +18,20 @@
 
 enum { READ_BYTES = 64 << 10, OPTION_BYTES_MAX = 2000 };
 
+struct known_code {
+    struct slice code;
+    bool exists;
+    uint8_t scale;
+};
+
 /* Where the rows come from. */
 struct row_source {
     struct bulk *bulk;
     bool is_file, held;
     struct bulk_search search;
     struct bulk_file file;
-    struct bulk_total scales[BALANCES_MAX]; /* of the file's currencies so far */
-    unsigned n_scales;
+    struct known_code codes[BALANCES_MAX]; /* the file's currencies so far */
+    unsigned n_codes;
 };
 
 static int malformed(struct exchange *x, const char *detail)
@@ -180,31 +186,42 @@ static int read_selection(struct row_source *s, const struct value *object)
 
 /* ---- A file ---- */
 
-static int find_scale(void *source, struct slice currency, uint8_t *scale)
+static int ask_for_currency(struct bulk *b, struct known_code *known)
 {
-    struct row_source *s = source;
-    struct exchange *x = s->bulk->x;
+    const struct query q = {QUERY_CURRENCY, .name = known->code};
     struct ticket *held;
     struct answer a;
 
-    for (unsigned i = 0; i < s->n_scales; i++) {
-        if (slice_is(currency, s->scales[i].currency)) {
-            *scale = s->scales[i].scale;
-            return 1;
+    bulk_turn_to(b, SHARD_HOME);
+    if (reads_ask(b->x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return b->x->problem.verdict == VERDICT_UNKNOWN_CURRENCY ? 0 : -1;
+    }
+    known->exists = true;
+    known->scale = a.scale;
+    ticket_release(held);
+    return 0;
+}
+
+static int find_scale(void *source, struct slice code, uint8_t *scale)
+{
+    struct row_source *s = source;
+    struct known_code *known = s->codes;
+
+    while (known < s->codes + s->n_codes && !slice_equal(known->code, code)) {
+        known++;
+    }
+    if (known == s->codes + BALANCES_MAX) {
+        return problem_set(&s->bulk->x->problem, PROBLEM_TOO_LARGE,
+                           "A bulk job has at most %d currencies.", BALANCES_MAX);
+    }
+    if (known == s->codes + s->n_codes) {
+        s->codes[s->n_codes++].code = bulk_keep(s->bulk, code);
+        if (ask_for_currency(s->bulk, known) != 0) {
+            return -1;
         }
     }
-    bulk_turn_to(s->bulk, SHARD_HOME);
-    if (reads_ask(x, TICKET_QUERY, &(struct query){QUERY_CURRENCY, .name = currency}, &held, &a) !=
-        0) {
-        return x->problem.verdict == VERDICT_UNKNOWN_CURRENCY ? 0 : -1;
-    }
-    *scale = a.scale;
-    ticket_release(held);
-    if (s->n_scales < BALANCES_MAX) {
-        memcpy(s->scales[s->n_scales].currency, currency.base, currency.len);
-        s->scales[s->n_scales++].scale = *scale;
-    }
-    return 1;
+    *scale = known->scale;
+    return known->exists;
 }
 
 static int add_row(void *source, const struct bulk_row *row, uint64_t line)

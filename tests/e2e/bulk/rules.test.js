@@ -66,6 +66,7 @@ test("an approver sees what has been paid since, and the job's entries name both
   await nextMillisecond();
   await ok('platform', 'corrections', correction(paid, '30'));
   assert.equal((await ann.approve(approval)).status, 403);
+  assert.equal((await bob.post(`approvals/${approval}/approve`, { reason, dry_run: true })).body.preview.applied, 1);
   const { body } = await bob.post(`approvals/${approval}/approve`, { reason, seen: '' });
   assert.deepEqual([body.code, body.job.requested_by, body.preview.causes], ['notices', ann.principal, { since: 1 }]);
   await bob.approve(approval);
@@ -194,6 +195,7 @@ test('a wrong request starts nothing, and names its fault', async () => {
     assert.equal(status, 400, JSON.stringify(change));
     assert.match(body.detail, message);
   }
+  assert.equal((await previewOf(paying([{ player }], csv('player,currency,amount\n@,eur,5\n')))).totals[0].currency, 'EUR');
   const many = Array.from({ length: 50_001 }, (_, i) => ({ player: `p${i}` }));
   assert.equal((await post('platform', 'bulk-jobs', paying(many, { operation: 'lock' }))).status, 413);
   const support = await hire(cluster, '5', { scopes: ['read', 'disputes'] });

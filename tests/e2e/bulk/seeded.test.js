@@ -13,7 +13,7 @@ import { restoreInto } from '../shards/restoring.js';
 import { hire } from '../staff/desk.js';
 import { startShards } from '../support/shards.js';
 import { minor, seededRandom } from '../support/util.js';
-import { CHANGES, fundsOf, reason, resultOf, rowsOf, run, savedResult } from './support.js';
+import { CHANGES, csvOf, fundsOf, reason, resultOf, rowsOf, run, savedResult } from './support.js';
 import { OPERATIONS, Twins } from './twins.js';
 
 const [FIRST, LAST = FIRST] = (process.env.SEEDS ?? '1-16').split('-').map(Number);
@@ -22,9 +22,9 @@ const MISHAPS = ['none', 'kill', 'colleague', 'rollbacks', 'stop', 'restore of h
 
 const site = await startShards(2, { nodes: 1, config: { request_timeout: '30s' } });
 after(() => site.stop());
-const { home } = site;
+const { home, s2 } = site.shards;
 const PLENTY = '100000000';
-const [junior, senior, colleague] = [await hire(home, '0.01'), await hire(home, PLENTY), await hire(home, PLENTY)];
+const [junior, senior, colleague] = [await hire(home, '0.01'), await hire(s2, PLENTY), await hire(home, PLENTY)];
 const reached = new Set();
 
 const fundsOfSide = (twins, side) => Promise.all(twins.players.map((player) => fundsOf(home, twins.id(player, side))));
@@ -48,7 +48,7 @@ async function obtain(person, path, body, whileWaiting) {
 /** What staff do after any mishap: they repeat the command, and resume the job if rows still wait. */
 async function finish(person, job) {
   await obtain(person, 'bulk-jobs', job);
-  const end = await run(home, person.credential, job.id);
+  const end = await run(s2, person.credential, job.id);
   if (end === 'finished' && (await resultOf(home, job.id)).waiting === 0) return;
   assert.match(end, /^(finished|bulk_job_stopped)$/);
   reached.add('resume');
@@ -56,12 +56,12 @@ async function finish(person, job) {
   assert.equal(await run(home, person.credential, job.id), 'finished');
 }
 
-async function backUp(shard, name) {
+async function backUp(shard, name, flags = []) {
   const file = home.path(`${name}.backup`);
   await site.shards[shard].ctlOk('backup', file, '--shard', shard);
   return async () => {
     site.shards[shard].write('operator.key', home.keys.operator);
-    await restoreInto(site.shards[shard], file, []);
+    await restoreInto(site.shards[shard], file, flags);
     await home.ctlOk('shard', 'repair', '--timeout', '90s');
   };
 }
@@ -177,6 +177,23 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     }
   });
 }
+
+test('while a shard reopens, the row of a lost win waits until that win is resent', async () => {
+  await site.addPlayer('lucky', 's2', '100');
+  const restore = await backUp('s2', 'before-the-win', ['--closed']);
+  const win = { id: 'lost', player: 'lucky', currency: 'EUR', amount: '400' };
+  await home.ok('provider', 'POST', '/v1/wins', win);
+  const job = { id: 'lost', operation: 'void', provider: 'demo', file: { csv: csvOf(Object.keys(win), [win]) } };
+  await finish(senior, job);
+  await restore();
+  await finish(senior, job);
+  assert.equal((await resultOf(home, job.id)).waiting, 1);
+  await s2.ok('operator', 'POST', '/v1/cluster/open?shard=s2', { resend: true });
+  await home.ok('provider', 'POST', '/v1/wins', win);
+  await finish(senior, job);
+  await s2.open();
+  assert.deepEqual([(await resultOf(home, job.id)).applied, (await fundsOf(home, 'lucky')).available], [1, minor('100.00000')]);
+});
 
 test('a job of corrections is refused for an open exception on any shard', async () => {
   await site.addPlayer('owed', 's2', '100');

@@ -98,7 +98,7 @@ test('each type of batch item has the fields of its single operation, and the fl
 });
 
 test("a batch's result has every field of a transaction and a problem, or clients drop the others", () => {
-  const neverInABatch = ['notices', 'notices_omitted', 'seen', 'progress', 'retry'];
+  const neverInABatch = ['job', 'preview', 'notices', 'notices_omitted', 'seen', 'progress', 'retry'];
   const fields = ['Transaction', 'Transactions', 'Problem'].flatMap((name) => Object.keys(schemas[name].properties));
   assert.deepEqual(new Set(fields.filter((name) => !schemas.BatchResult.properties[name])), new Set(neverInABatch));
 });

@@ -69,7 +69,10 @@ async function attempt(twin, operation, number) {
   const path = twin.named(route.replace(/{\w+}/g, samples.path)) + query;
   for (const who of [role, ...scopes].reverse()) {
     await addKey(twin, who, { scopes: [who], service: who !== 'approve' });
-    const { status, body: response } = await twin.home.request(who, method.toUpperCase(), path, body);
+    const send = (fields) => twin.home.request(who, method.toUpperCase(), path, fields);
+    const first = await send(body);
+    // A bulk job always needs the `seen` of its preview.
+    const { status, body: response } = first.status === 409 && first.body.preview ? await send({ ...body, seen: first.body.seen }) : first;
     await cleanUp?.(twin);
     if (status !== 403 || who === role) return comparable({ who, status, response, records: await newRecords(twin) });
   }
