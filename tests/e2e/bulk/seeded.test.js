@@ -127,7 +127,8 @@ function isRefusedByJob(twins, row, rows) {
   }
   // A version can move more than its row's amount: `both` keeps a void that `provider` undoes.
   if (row.code === 'decide_singly') assert.ok(twins.operation === 'resolve' && twins.options.version !== 'provider', `decide_singly for ${row.id}`);
-  return ['too_many_rows', 'decide_singly'].includes(row.code);
+  // A single request states no amount, so it misses a rollback that has changed the play.
+  return ['too_many_rows', 'decide_singly'].includes(row.code) || (row.code === 'stale' && twins.hasChanged);
 }
 
 async function compareWithSingles(twins, rows) {
