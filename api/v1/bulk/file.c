@@ -257,10 +257,7 @@ static int read_row(struct reader *r)
     struct csv_table *t = &r->table;
     char id[ID_MAX + 1], currency[CURRENCY_CODE_MAX];
 
-    if (is_total(r)) {
-        return 0;
-    }
-    const int wanted = r->state != CSV_NO_COLUMN ? is_wanted(r) : 1;
+    const int wanted = r->state != CSV_NO_COLUMN ? is_wanted(r) : !is_total(r);
 
     if (wanted < 1) {
         return wanted;

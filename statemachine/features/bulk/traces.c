@@ -13,7 +13,7 @@ struct trace {
     struct bulk_key job; /* of its name; or zeros */
 };
 
-static constexpr struct decimal any_amount = {0};
+static const struct decimal any_amount = {0};
 
 static struct bulk_key trace_key(struct slice player, struct slice currency, enum command_type type,
                                  bool takes, struct decimal amount)
