@@ -260,6 +260,7 @@ static int read_contents(struct bulk *b, const struct value *object, struct slic
                : 0;
 }
 
+/* The options that the reader takes as C strings. */
 #define FILE_OPTIONS(X)                                                                            \
     X("encoding", options.encoding)                                                                \
     X("separator", options.separator)                                                              \
@@ -274,14 +275,14 @@ static int read_contents(struct bulk *b, const struct value *object, struct slic
 static int read_file(struct row_source *s, const struct value *object)
 {
     static const struct field fields[] = {
-#define X(name, member) {name, FIELD_SKIP, 0, false},
-        FILE_OPTIONS(X)
-#undef X
-            {"csv", FIELD_SKIP, 0, false},
+        {"csv", FIELD_SKIP, 0, false},
         {"base64", FIELD_SKIP, 0, false},
         {"currency", FIELD_ID, offsetof(struct bulk_file, currency), false},
         {"workbook", FIELD_BOOL, offsetof(struct bulk_file, options.spreadsheet), false},
         {"literal_ids", FIELD_BOOL, offsetof(struct bulk_file, options.literal_ids), false},
+#define X(name, member) {name, FIELD_SKIP, 0, false},
+        FILE_OPTIONS(X)
+#undef X
     };
     struct bulk_file *file = &s->file;
     struct bulk *b = s->bulk;
