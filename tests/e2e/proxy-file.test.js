@@ -58,3 +58,10 @@ test('both hops wait 48 hours for each route that reads the whole store', () => 
   const rules = read(SAMPLE).match(/(?<=set-timeout server 48h if \{ path ).*(?= \})/g);
   assert.deepEqual(rules.map((paths) => paths.split(' ').sort()), [routes, routes]);
 });
+
+test('both hops wait 15 minutes for each route that previews a bulk job', () => {
+  const rules = readFileSync(`${ROOT}/${SAMPLE}`, 'utf8').match(/(?<=set-timeout server 15m if \{ path_beg ).*(?= \})/g);
+  for (const route of ['/v1/bulk-jobs', '/v1/bulk-jobs/night/resume', '/v1/approvals/7', '/v1/approvals/7/approve']) {
+    assert.deepEqual(rules.map((prefixes) => prefixes.split(' ').some((prefix) => route.startsWith(prefix))), [true, true], route);
+  }
+});
