@@ -6,6 +6,8 @@
 import { approvalPage, approvalsPage } from './pages/approvals.js';
 import { QUEUES, attentionPage } from './pages/attention.js';
 import { auditPage } from './pages/audit.js';
+import { bulkJobPage, bulkJobsPage } from './pages/bulk-jobs.js';
+import { newBulkJobPage } from './pages/bulk-start.js';
 import { clusterPage } from './pages/cluster.js';
 import { dueDiligencePage } from './pages/due-diligence.js';
 import { exceptionsPage } from './pages/exceptions.js';
@@ -45,6 +47,7 @@ export const ROUTES = [
   { name: 'players', render: playersPage, icon: 'player', group: 'Support' },
   { name: 'attention', render: attentionPage, icon: 'inbox', queues: QUEUES.map(({ name }) => name) },
   { name: 'approvals', render: approvalsPage, icon: 'check', queues: ['approvals'] },
+  { name: 'bulk-jobs', render: bulkJobsPage, icon: 'layers' },
   { name: 'due-diligence', render: dueDiligencePage, icon: 'search' },
   { name: 'payments', render: paymentsPage, icon: 'payment', group: 'Finance' },
   { name: 'reports', render: reportsPage, icon: 'report' },
@@ -66,6 +69,8 @@ export const ROUTES = [
   { name: 'play', render: playPage, parent: 'attention' },
   { name: 'exceptions', render: exceptionsPage, parent: 'attention' },
   { name: 'approval', render: approvalPage, parent: 'approvals' },
+  { name: 'bulk-job', render: bulkJobPage, parent: 'bulk-jobs' },
+  { name: 'new-bulk-job', render: newBulkJobPage, parent: 'bulk-jobs' },
   { name: 'person', render: personPage, parent: 'staff', needs: 'audit' },
   { name: 'provider', render: providerPage, parent: 'providers' },
   { name: 'gateway', render: gatewayPage, parent: 'providers' },

@@ -13,7 +13,7 @@ import { staffButton } from '../ui/access.js';
 import { perform } from '../ui/dialog.js';
 import { amountField, field, reasonField, select } from '../ui/form.js';
 import { notice } from '../ui/widgets.js';
-import { DIRECTIONS, categoryField, correcting } from './money.js';
+import { DIRECTIONS, categoryField, correcting, debtSlot } from './money.js';
 
 const ROW_ENDED = 'This row is no longer open, or a newer entry has replaced it.';
 
@@ -74,23 +74,25 @@ const dismiss = (row) => perform({
  * The form proposes nothing, because a row's amount need not be what is owed.
  * @param {Row} row
  */
-const correct = (row) => perform({
-  title: 'Post correction',
-  effect: 'Moves money between the player and the house, and closes this row for good.',
-  success: 'Correction posted, and row closed.',
-  errors: { stale: ROW_ENDED },
-  movesMoney: true,
-  concerns: row.player,
-  fields: [
-    rowNotice(row),
-    div('fields',
-      amountField(undefined, `In ${row.currency}.`),
-      field('Direction', select('direction', [['', 'Choose…'], ...DIRECTIONS], undefined, { required: true }))),
-    categoryField(),
-    reasonField(),
-  ],
-  prepare: (values) => correcting(row.player, { ...values, currency: row.currency }, naming(row), { row }),
-});
+function correct(row) {
+  const direction = select('direction', [['', 'Choose…'], ...DIRECTIONS], undefined, { required: true });
+  return perform({
+    title: 'Post correction',
+    effect: 'Moves money between the player and the house, and closes this row for good.',
+    success: 'Correction posted, and row closed.',
+    errors: { stale: ROW_ENDED },
+    movesMoney: true,
+    concerns: row.player,
+    fields: [
+      rowNotice(row),
+      div('fields', amountField(undefined, `In ${row.currency}.`), field('Direction', direction)),
+      debtSlot(direction),
+      categoryField(),
+      reasonField(),
+    ],
+    prepare: (values) => correcting(row.player, { ...values, currency: row.currency }, naming(row), { row }),
+  });
+}
 
 /**
  * What closes the row. Nothing if it ends in another way.

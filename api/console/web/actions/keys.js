@@ -159,6 +159,9 @@ function changedRights(before, after) {
   };
 }
 
+const SERVICE_ALLOWANCE = 'This is a back end’s key, so a request above the allowance is refused. ' +
+  'With an allowance, it cannot have the scopes Payments, Sessions or Imports.';
+
 /** @param {Key} key */
 export async function editRights(key) {
   const [presets, currencies] = await Promise.all([staffPresets(), currencyCodes()]);
@@ -166,7 +169,7 @@ export async function editRights(key) {
   const lastDay = lastDayOf(key);
   return perform({
     title: 'Change access',
-    effect: 'Applies at once. Above the allowance, a request waits for a colleague’s approval.',
+    effect: `Applies at once. ${key.service ? SERVICE_ALLOWANCE : 'Above the allowance, a request waits for a colleague’s approval.'}`,
     success: 'Access changed.',
     settings: key,
     fields: [platform && platformFields(key, presets, currencies), expiryField(lastDay)],

@@ -18,6 +18,8 @@ const TEXTS = new Map(Object.entries({
   already_settled: 'The provider has already paid a win for this. To return the stake, void that win first, or the whole round.',
   bets_stopped: 'Staff have stopped bets on this game. The Stops page says who, and why.',
   bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
+  bulk_job_stopped: 'Staff, a restore or the end of its seven days have stopped this job. Within those days it can be resumed. ' +
+    'Later, download its rows, and send that file as a new job.',
   choice_required: 'Staff have paid a missing win, voided a win or decided this play in the meantime. Open the release again.',
   cluster_closed: 'The cluster has not reopened after a restore. Nothing was changed.',
   currency_not_allowed: 'The provider or gateway may not use this currency. An operator can allow it.',

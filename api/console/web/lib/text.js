@@ -6,6 +6,7 @@ const LABELS = new Map(Object.entries({
   at: 'Time',
   bets: 'Stakes',
   bonus_bets: 'Bonus stakes',
+  bulk_start: 'Bulk job',
   cut_off: 'Cut-off',
   forbidden: 'Not allowed',
   ggr: 'GGR',

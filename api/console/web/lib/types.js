@@ -19,6 +19,11 @@
  * @typedef {Schemas['Balance']} Balance
  * @typedef {Schemas['Bonus']} Bonus
  * @typedef {Schemas['BonusTerms']} BonusTerms
+ * @typedef {Schemas['BulkJob']} BulkJob
+ * @typedef {Schemas['BulkOrder']} BulkOrder
+ * @typedef {{job: BulkOrder, preview: BulkSummary, needs_approval: boolean, seen: string} & Judged} BulkPreview
+ * @typedef {Schemas['BulkRow']} BulkRow
+ * @typedef {Schemas['BulkSummary']} BulkSummary
  * @typedef {Omit<Schemas['Caller'], 'scopes'> & Rights} Caller
  * @typedef {Schemas['Cluster']} Cluster
  * @typedef {RequestCounts['principals'][number]} Counts

@@ -25,6 +25,7 @@ import { table } from '../ui/table.js';
 import {
   badge, button, card, clipped, copyable, empty, facts, notice, pageHeader, time,
 } from '../ui/widgets.js';
+import { bulkApproval } from './bulk-approval.js';
 
 const STATUSES = ['pending', 'approved', 'rejected', 'expired', 'failed', 'superseded', 'all'];
 
@@ -151,7 +152,7 @@ async function outlookOf(approval, described) {
   const refused = (/** @type {string | Warning} */ cause) =>
     ({ result: 'This request cannot be applied as it stands.', warnings: distinct([cause, ...described.warnings]) });
   if (approval.status === 'pending' && described.obstacle) return refused(described.obstacle);
-  if (!mayApprove(approval)) return described;
+  if (!mayApprove(approval) || approval.operation.job) return described;
   try {
     return await approving(approval, described, 'Preview');
   } catch (error) {
@@ -179,11 +180,24 @@ function resultCard({ approval, described, outlook: { result = '', preview } }) 
     postedTable(approval.posted));
 }
 
+/** @param {Approval} approval */
+const detailsCard = (approval) => card('Details', facts([
+  ['ID', copyable(approval.approval, 'ID')],
+  ['Requested by', personLink(approval.requested_by)],
+  ['Requested', time(approval.requested_at)],
+  ['Why it waits', approval.status === 'pending' && approvalCause(approval)],
+  ['Expires', approval.status === 'pending' && time(approval.expires_at)],
+  ['Decided by', personLink(approval.decided_by)],
+  ['Decided', time(approval.decided_at)],
+  ['Their reason', approval.decision_reason],
+  ['Shard', approval.shard],
+]));
+
 /** @param {Params} params */
 export const approvalPage = ({ id }) =>
   load(() => readApproval(id), (found) => {
     const { approval, described, outlook } = found;
-    const { player } = approval.operation;
+    const { player, job } = approval.operation;
     const pending = approval.status === 'pending';
     return [
       pageHeader(`${described.title}${player ? ` for ${player}` : ''}`, {
@@ -191,24 +205,14 @@ export const approvalPage = ({ id }) =>
         beside: badge(approval.status),
         actions: pending && (isOwn(approval) ? button('Take back', () => decide(approval, 'reject'), 'danger') : [
           staffButton('approve', 'Reject', () => decide(approval, 'reject'), 'danger'),
-          staffButton('approve', 'Approve', () => decide(approval, 'approve'), 'primary'),
+          !job && staffButton('approve', 'Approve', () => decide(approval, 'approve'), 'primary'),
         ]),
       }),
-      resultCard(found),
-      noticeList(noticeWarnings(approval, player)),
-      outlook.warnings?.map(warningNotice),
-      div('columns',
-        card('Request', requestFacts(approval, described.facts)),
-        card('Details', facts([
-          ['ID', copyable(id, 'ID')],
-          ['Requested by', personLink(approval.requested_by)],
-          ['Requested', time(approval.requested_at)],
-          ['Why it waits', pending && approvalCause(approval)],
-          ['Expires', pending && time(approval.expires_at)],
-          ['Decided by', personLink(approval.decided_by)],
-          ['Decided', time(approval.decided_at)],
-          ['Their reason', approval.decision_reason],
-          ['Shard', approval.shard],
-        ]))),
+      job ? bulkApproval(approval, job, { status: statusText(approval, false) ?? '', mayApprove: mayApprove(approval), details: detailsCard(approval) }) : [
+        resultCard(found),
+        noticeList(noticeWarnings(approval, player)),
+        ...outlook.warnings?.map(warningNotice) ?? [],
+        div('columns', card('Request', requestFacts(approval, described.facts)), detailsCard(approval)),
+      ],
     ];
   });

@@ -8,12 +8,13 @@ import { compareVersions, releaseWin, voidTransaction } from '../actions/money.j
 import { cancelWithdrawal, confirmWithdrawal, dismissEvent } from '../actions/payments.js';
 import { sum } from '../lib/amount.js';
 import { get, path } from '../lib/api.js';
-import { div, h } from '../lib/dom.js';
+import { hasBulkJobs } from '../lib/bulk.js';
+import { div, fill, h } from '../lib/dom.js';
 import { withCauses } from '../lib/held.js';
 import { rowWarnings } from '../lib/notices.js';
 import { identityOf } from '../lib/player.js';
 import { READERS, SLOW_PROVIDERS, counts, noteCount } from '../lib/queues.js';
-import { href, refresh, remember } from '../lib/router.js';
+import { go, href, refresh, remember } from '../lib/router.js';
 import { can } from '../lib/session.js';
 import { label, plural } from '../lib/text.js';
 import { payoutWarnings } from '../lib/warnings.js';
@@ -197,7 +198,8 @@ const withdrawalColumns = () => [
 
 /**
  * @type {{name: string, title: string, tab?: string, summary: string, columns: (rows: any[]) => (Column<any> | false)[],
- *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, total?: (row: any) => string, none?: string}[]}
+ *   rows?: (items: any[]) => Promise<any[]>, remark?: (row: any) => Child, total?: (row: any) => string, none?: string,
+ *   jobs?: Record<string, Params>}[]} `jobs`: the bulk jobs that decide the whole queue, by their buttons' texts.
  */
 export const QUEUES = [
   {
@@ -208,6 +210,7 @@ export const QUEUES = [
     total: (win) => win.held_amount,
     remark: ({ deadline }) => deadline && warningNotice(deadline),
     columns: heldWinColumns,
+    jobs: { 'Release all': { operation: 'release' }, 'Void all': { operation: 'void', held: 'true' } },
   },
   {
     name: 'voided-plays',
@@ -215,6 +218,7 @@ export const QUEUES = [
     summary: 'Continued by the provider',
     rows: (rows) => withClosing(rows).then(withNames),
     columns: playColumns,
+    jobs: { 'Decide all': { operation: 'resolve' } },
   },
   {
     name: 'stuck-rounds',
@@ -270,6 +274,13 @@ export function attentionPage(params) {
   remember({ queue: queue.name });
   const none = empty(queue.none ?? `No ${queue.title.toLowerCase()}`,
     'Nothing here needs attention.', 'check');
+  const jobButtons = div('row');
+
+  async function offerJobs() {
+    if (!queue.jobs || !can('support') || !await hasBulkJobs().catch(() => false)) return;
+    fill(jobButtons, Object.entries(queue.jobs).map(([text, job]) =>
+      staffButton('disputes', text, () => go(href('new-bulk-job', { ...job, queue: queue.name })), 'small')));
+  }
 
   /**
    * A request scans a bounded number of rows, so this reads on until it finds some.
@@ -283,6 +294,7 @@ export function attentionPage(params) {
       page = await READERS[queue.name](PAGE_ITEMS, { after: page.next, ...query });
     }
     if (after === undefined && !age) noteCount(queue.name, page);
+    if (page.items.length > 1) await offerJobs();
     const cut = page.next != null && page.items.length < PAGE_ITEMS;
     return { ...page, cut, items: (await queue.rows?.(page.items)) ?? page.items };
   }
@@ -299,6 +311,6 @@ export function attentionPage(params) {
         div('queue', table(items, queue.columns(items), none, { stacked: true, remark: queue.remark })),
       ]),
       queue.name === 'withdrawals' ? h('a', { href: CONFIRMED_TODAY }, 'Confirmed today')
-        : queue.name === 'stuck-rounds' && [slowProvidersField(), switcher('age', AGES, params.age)]),
+        : queue.name === 'stuck-rounds' ? [slowProvidersField(), switcher('age', AGES, params.age)] : jobButtons),
   ];
 }

@@ -11,6 +11,7 @@ import { zone } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { icon } from '../ui/icons.js';
 import { load } from '../ui/load.js';
+import { isWorkbook, workbookAdvice } from '../ui/upload.js';
 import { button, notice, pageHeader } from '../ui/widgets.js';
 import { reconciliationResult, unsavedDifferences } from './differences.js';
 import { backLink, savedList, savedPage } from './saved-reconciliations.js';
@@ -25,28 +26,6 @@ let current = null;
 /** @param {'columns' | 'file' | 'result'} step */
 const goTo = (step) => go(href('reconciliation', { step }));
 
-/**
- * By its first bytes: some systems give a text file the extension .xls.
- * @param {File} file
- */
-async function isWorkbook(file) {
-  const head = `${new Uint8Array(await file.slice(0, 4).arrayBuffer())}`;
-  return ['80,75,3,4', '208,207,17,224'].includes(head) && !/\.zip$/i.test(file.name);
-}
-
-/** @param {string} name */
-const workbookAdvice = (name) => [
-  h('p', {}, h('strong', {}, h('bdi', {}, name), ' is a workbook. The console reads only CSV.')),
-  h('ol', {},
-    h('li', {}, 'Open the sheet with the transactions. Format long IDs as whole numbers, so that ' +
-      'none looks like 1.23E+11, and show every decimal place of the amounts.'),
-    h('li', {}, 'In Excel, choose File, Save As, and the type “CSV UTF-8”. In LibreOffice, choose ' +
-      '“Text CSV”.'),
-    h('li', {}, 'Drop that file here.')),
-  h('p', {}, 'Or ask the sender for a CSV file. The command line reads .xlsx files as they are: ',
-    h('code', {}, 'florinctl reconcile --provider ID FILE.xlsx')),
-];
-
 /** @param {Job} [earlier] Its settings go on to the new file. */
 function dropZone(earlier) {
   const problem = div('slot');
@@ -55,7 +34,7 @@ function dropZone(earlier) {
   async function take(file) {
     if (!file) return;
     if (await isWorkbook(file).catch(() => false)) { // the preview reports an unreadable file
-      fill(problem, notice('bad', workbookAdvice(file.name)));
+      fill(problem, notice('bad', workbookAdvice(file.name, 'florinctl reconcile --provider ID FILE.xlsx')));
     } else if (file.size > FILE_BYTES_MAX) {
       fill(problem, notice('bad', `${file.name} is larger than 1 GiB. Split it by period.`));
     } else {

@@ -11,6 +11,7 @@ import { zones } from '../lib/time.js';
 import { dateInput, field, form, input, labelled, select, valuesOf } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { table } from '../ui/table.js';
+import { DECIMAL_MARKS, ENCODINGS } from '../ui/upload.js';
 import { button, card, clipped, muted, notice, pageHeader } from '../ui/widgets.js';
 import { backLink } from './saved-reconciliations.js';
 
@@ -24,12 +25,6 @@ const FIELDS = {
     'time', 'zone'],
 };
 
-const ENCODINGS = [['', 'UTF-8'], ...Object.entries({
-  cp1252: 'Western Europe', cp1250: 'Central Europe', cp1257: 'Baltic', cp1251: 'Cyrillic', cp1253: 'Greek',
-  cp1254: 'Turkish', cp1255: 'Hebrew', cp1256: 'Arabic', cp874: 'Thai', cp1258: 'Vietnamese', cp932: 'Japanese',
-  cp949: 'Korean', gbk: 'Simplified Chinese', big5: 'Traditional Chinese', 'UTF-16LE': 'Unicode',
-}).map(([name, text]) => [name, `${text} (${name})`])];
-
 /** @param {Params} settings */
 function formatOptions(settings) {
   /** @type {(name: string, ...options: string[][]) => HTMLElement} */
@@ -40,7 +35,7 @@ function formatOptions(settings) {
     field(titleOf(name), input(name, { value: settings[name], placeholder }));
   return h('details', {}, h('summary', {}, 'Format options'), div('fields',
     choice('profile', ...labelled(['stripe', 'adyen', 'pragmatic'])),
-    choice('decimal', ['point', 'Point: 1,234.50'], ['comma', 'Comma: 1.234,50']),
+    choice('decimal', ...DECIMAL_MARKS),
     choice('date_order', ['dmy', 'Day first (dmy)'], ['mdy', 'Month first (mdy)'], ['ymd', 'Year first (ymd)']),
     choice('signed_amounts', ['true', 'Negative charges the player']),
     choice('reversal_ids', ['own', 'Its own ID'], ['original', 'The original’s ID']),

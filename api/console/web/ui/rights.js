@@ -34,11 +34,11 @@ function scopeFields({ scopes }, presets) {
 }
 
 /**
- * @param {Rights} rights
+ * @param {Rights & {service?: boolean}} rights
  * @param {string[]} currencies
  */
-function allowanceFields({ allowance }, currencies) {
-  const unlimited = checkbox('No allowance limit: never needs approval', 'unlimited', !allowance);
+function allowanceFields({ allowance, service }, currencies) {
+  const unlimited = checkbox(`No allowance limit: ${service ? 'may move any amount' : 'never needs approval'}`, 'unlimited', !allowance);
   const amounts = div({ class: 'fields', hidden: !allowance }, currencies.map((code) => {
     const amount = allowance?.find(({ currency }) => currency === code)?.amount;
     const attrs = { value: amount && editableAmount(amount), placeholder: '0.00' };

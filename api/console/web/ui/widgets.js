@@ -13,11 +13,11 @@ import { icon } from './icons.js';
 /** @type {Record<Exclude<Tone, 'bad'>, string[]>} Any other code is a failure or a rejection. */
 const TONES = {
   good: ['active', 'agrees', 'applied', 'approved', 'assigned', 'confirmed', 'connected',
-    'converted', 'credited', 'debited', 'issued', 'paid', 'released', 'resolved', 'settled', 'up'],
+    'converted', 'credited', 'debited', 'finished', 'issued', 'paid', 'released', 'resolved', 'settled', 'up'],
   warn: ['awaits_approval', 'drill', 'duplicated', 'held', 'incomplete', 'mismatched', 'on_a_break', 'partly_returned',
-    'partly_reversed', 'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'tombstone',
+    'partly_reversed', 'pending', 'refund_unconfirmed', 'restored', 'sent_for_review', 'stopped', 'tombstone',
     'unconfirmed', 'withdrawals_locked'],
-  info: ['asked', 'leader', 'open', 'waiting'],
+  info: ['asked', 'leader', 'open', 'running', 'waiting'],
   plain: ['cancelled', 'closed', 'cut_off', 'disabled', 'expired', 'forfeited', 'not_checked', 'refunded',
     'returned', 'reversed', 'spare', 'standby', 'superseded', 'voided', 'voter'],
 };
