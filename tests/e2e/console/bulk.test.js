@@ -102,14 +102,13 @@ test('a person does the night after a broken game, with a colleague’s approval
   await anna.see('This voids 6 wins of 3 players, in all 4,500.00 EUR.');
   await anna.see('These players have withdrawn 600.00 EUR');
   await anna.see('The debt of 1 player rises, in all by 502.00 EUR.');
-  await inspect(anna, 'bulk-preview');
+  await anna.see('Gamegold', anna.card('Job'));
   assert.deepEqual(await cashOf(WINNERS), [498, 1098, 598]);
   await approve(anna, 'bulk-approval');
   await finished(boss, 'This voided 6 wins of 3 players, in all 4,500.00 EUR.');
   assert.deepEqual(await cashOf(WINNERS), [-502, 98, 98]);
 
   await anna.open('attention', { queue: 'held-wins' });
-  await inspect(anna, 'bulk-held-wins');
   await click(anna, 'Void all');
   await preview(anna, { Name: 'all-held' });
   await anna.see('This voids 2 wins of 1 player, in all 3,000.00 EUR.'); // these are honest, so she goes back
@@ -148,6 +147,7 @@ test('a person does the night after a broken game, with a colleague’s approval
 
   await operator.open('audit');
   await operator.see(/Start bulk job.*gold-lock.*Operation: LockRows: 3/);
+  await operator.see(/Approve request.*Operation: Bulk jobID: gold-void/);
 });
 
 /** As Excel saves it in Germany. The last member gets nothing. */
@@ -177,7 +177,7 @@ test('finance pays a spreadsheet of cashback, with a colleague’s approval', as
   await fay.fill({ 'Player column': 'Spieler', 'Amount column': 'Betrag' });
   await refused('or “Default currency”');
   await fay.fill({ 'Default currency': 'EUR' });
-  await refused(/'Größe 0' in the unread column 'Stufe'.*“Ignored columns”/);
+  await refused(/Line 2 .* in the unread column 'Stufe'.*“Ignored columns”/);
   await inspect(fay, 'bulk-file');
   await preview(fay, { 'Ignored columns': 'Stufe' });
   await fay.see('This posts 257 corrections for 257 players, in all 1,840.50 EUR to them.');
@@ -199,7 +199,7 @@ test('finance pays a spreadsheet of cashback, with a colleague’s approval', as
   await stop.click();
   await boss.see('Its 260 waiting rows can be resumed');
   await waitFor('a stopped job in the metrics', async () => await oldestJob('stopped') > 0 && await oldestJob('running') === 0);
-  assert.deepEqual(await cashOf(['m0']), [0]);
+  assert.deepEqual((await read('players/m0/balances')).balances, []);
 
   await click(boss, 'Resume');
   await preview(boss, {});
@@ -232,32 +232,53 @@ test('finance pays a spreadsheet of cashback, with a colleague’s approval', as
 });
 
 test('an approver reads a changed preview again, and can reject the job', async () => {
-  await anna.open('new-bulk-job');
-  await anna.fill({ Action: 'bonus' });
-  await upload(anna, Buffer.from('Player,Currency,Amount\nm10,EUR,80\nm11,EUR,80\n'));
-  await preview(anna, { Name: 'welcome', Wagering: '10' });
-  await anna.see(/This grants 2 bonuses for 2 players, in all 160\.00 EUR\..*Wagering10 times/);
-  await click(anna, 'Request approval');
+  await update('m10', { frozen: true, reason: 'check' });
+  await fay.open('new-bulk-job');
+  await upload(fay, Buffer.from('Player,Currency,Amount\nm10,EUR,80\nm11,EUR,80\n'));
+  await preview(fay, { Name: 'goodwill' });
+  await fay.stat('Restricted player').getByLabel('Include 1 row').click();
+  await fay.see('This posts 2 corrections');
+  await click(fay, 'Request approval');
   await boss.open('approvals');
-  await boss.follow('Bulk job: grant bonuses');
-  await send('platform', 'bonuses', money('m10', '80', { wagering: 10, expires_s: 600 }));
+  await boss.follow('Bulk job: post corrections');
+  await update('m11', { frozen: true, reason: 'check' });
   await boss.fill({ 'Your reason': 'Checked' });
   await click(boss, 'Approve and run');
   await boss.see('the preview has changed', boss.page.locator('.toasts'));
-  await boss.see('This grants 1 bonus for 1 player');
+  await boss.see('Includes 2 rows', boss.card('Rows with a notice'));
   await boss.perform('Reject', { Reason });
   await boss.see('This request was rejected. No money moved.');
-  assert.equal((await cluster.request('auditor', 'GET', '/v1/bulk-jobs/welcome')).status, 404);
+  assert.equal((await cluster.request('auditor', 'GET', '/v1/bulk-jobs/goodwill')).status, 404);
   boss.assertNoErrors(/status of 409/);
 });
 
+test('a job of bonuses has the terms of its form, and its name cannot be used again', async () => {
+  async function request(amount) {
+    await anna.open('new-bulk-job');
+    await anna.fill({ Action: 'bonus', Name: 'welcome', Wagering: '10', Days: '7', Reason });
+    await upload(anna, Buffer.from(`Player,Currency,Amount\nm20,EUR,${amount}\nm21,EUR,${amount}\n`));
+    await anna.button('Preview').click();
+  }
+  await request(8);
+  await anna.see(/This grants 2 bonuses for 2 players, in all 16\.00 EUR\..*Wagering10 times.*Lasts7 days/);
+  await click(anna, 'Start job');
+  await finished(anna, 'This granted 2 bonuses');
+  assert.deepEqual((await read('players/m20/bonuses')).bonuses.map(({ required }) => Number(required)), [80]);
+  await request(8);
+  await anna.see('This job had started before', anna.page.locator('.toasts'));
+  await request(9);
+  await anna.see('Another job has this name');
+  anna.assertNoErrors(/status of 409/);
+});
+
 test('a debit can leave a debt', async () => {
-  await boss.open('player', { id: 'm3' });
+  await cluster.addPlayer('dan', '2.50');
+  await boss.open('player', { id: 'dan' });
   const confirm = await boss.prepare('Post correction',
     { Amount: '10', Direction: 'debit', 'If a player lacks the cash for a debit, the rest becomes debt': true, Reason });
   assert.equal((await boss.verdict()).result, 'This takes 10.00 EUR from the player (2.50 less available, 7.50 more debt).');
   await boss.navigate(() => confirm.click());
-  assert.deepEqual(await cashOf(['m3']), [-7.5]);
+  assert.deepEqual(await cashOf(['dan']), [-7.5]);
 });
 
 test('an operator gives a service key an allowance, whose refusals are in the metrics', async () => {

@@ -32,6 +32,15 @@ test('level 10 offers no version and closes no row, and its holds get versions w
   await tab.prepare('Release win', { Reason });
   assert.match((await tab.verdict()).result, /^This gives the player 750\.00 EUR/);
 
+  await tab.open('player', { id: 'old' });
+  await (await tab.action('Post correction')).click();
+  await tab.fill({ Direction: 'debit' }, tab.dialog);
+  assert.equal(await tab.dialog.getByRole('checkbox').count(), 0);
+  for (const page of ['bulk-jobs', 'new-bulk-job']) {
+    await tab.open(page);
+    await tab.see('Upgrade required');
+  }
+
   const operator = await openTab(browser, cluster.nodes[0], 'operator');
   await operator.open('stops');
   await operator.see('Upgrade required');

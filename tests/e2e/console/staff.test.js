@@ -82,7 +82,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
   const reports = ['ggr', 'payments', 'liability', 'players', 'trial-balance', 'exceptions'];
   const pages = [
     ['overview'], ['players'], ['reconciliation'], ['providers'], ['cluster'], ['keys'],
-    ['staff'], ['person', { id: 'demo-support' }], ['approvals'],
+    ['staff'], ['person', { id: 'demo-support' }], ['approvals'], ['bulk-jobs'], ['new-bulk-job'],
     ['approval', { id: (await read('/approvals')).approvals[0].approval }],
     ['unallocated', (await read('/unallocated')).payments[0]],
     ['search', { q: 'player-' }],

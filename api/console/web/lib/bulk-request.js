@@ -147,6 +147,7 @@ export function jobErrorText(error) {
     .replace('--ignore the column', 'name the column under “Ignored columns”')
     .replace('--currency', '“Default currency”')
     .replace(/^to must have passed.*/, '“To” must have passed. Check the time zone, and this computer’s clock.')
+    .replace(/ Wins that were left out[^.]*: 0\./, '')
     .replace(/, or include exception\b[^.]*/, '')
     .replace(/ To book the rows once more.*/, ''));
 }

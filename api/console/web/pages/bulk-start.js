@@ -14,7 +14,7 @@ import { noticeList } from '../ui/effects.js';
 import { form, reasonField } from '../ui/form.js';
 import { load } from '../ui/load.js';
 import { isWorkbook, workbookAdvice } from '../ui/upload.js';
-import { button, card, empty, facts, muted, notice, pageHeader, toast } from '../ui/widgets.js';
+import { button, card, empty, facts, muted, notice, pageHeader, time, toast } from '../ui/widgets.js';
 import { jobFields } from './bulk-form.js';
 import { jobsLink, upgradeRequired } from './bulk-jobs.js';
 
@@ -24,7 +24,7 @@ import { jobsLink, upgradeRequired } from './bulk-jobs.js';
  * @typedef {object} Draft
  * @property {Params} params Those that its form was made for.
  * @property {HTMLElement} form With what was typed, and the chosen file.
- * @property {{path: string, body: {include?: string[]}}} [call]
+ * @property {{path: string, body: {include?: string[], select?: Params}}} [call]
  * @property {Answer} [answer] Read by the form, and not yet shown.
  */
 
@@ -119,9 +119,10 @@ function previewStep(shown, call) {
     const status = waits ? 'This will wait for a colleague’s approval.' : 'No row has run yet.';
     const { outcome, rows } = summaryParts(job, preview, { status, onInclude: shown.params.resume ? undefined : onInclude });
     const look = { title: waits ? 'Request approval' : 'Start job', danger: job.operation === 'void', before: back() };
+    const { game, from, to } = call.body.select ?? {};
     return div('columns',
       div('stack', outcome, noticeList(noticeWarnings(answer)), decisionBar(look, () => start(call, seen), () => show(CHANGED)), rows),
-      div('stack', card('Job', facts([['Name', job.id], ...orderFacts(job)]))));
+      div('stack', card('Job', facts([['Name', job.id], ...orderFacts(job), ['Game', game], ['From', time(from)], ['To', time(to)]]))));
   }
 
   /** @param {Answer} answer */

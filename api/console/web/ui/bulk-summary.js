@@ -124,7 +124,7 @@ export function summaryParts(job, summary, { isResult = false, status, onInclude
   const codes = Object.keys(NOTICES).filter((code) => summary.causes[code] || (onInclude && job.include.includes(code)));
   return {
     outcome: div('stack',
-      h('section', { class: 'card', 'aria-label': isResult ? 'Result' : 'Preview' },
+      h('section', { class: 'card bulk-summary', 'aria-label': isResult ? 'Result' : 'Preview' },
         div('outcome', div({}, resultLine(outcomeText(job, summary, isResult), summary.totals), status && h('p', 'muted', status))),
         countsOf(summary, isResult),
         totalsTable(summary)),

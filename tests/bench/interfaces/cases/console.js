@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 
 import { page } from '../case.js';
-import { afterVoid, funded } from '../situations.js';
+import { afterVoid, command, file, funded, player, reason } from '../situations.js';
+
+const paidInBulk = [player, file('@.csv', 'player,currency,amount\n@,EUR,1.00\n'), command(`bulk correction @ --file @.csv --reason ${reason}`)];
 
 export default [
   page('overview', { shows: 'EUR' }),
@@ -10,6 +12,7 @@ export default [
   page('attention', { shows: 'sample' }),
   page('attention?queue=withdrawals', { shows: 'Confirm' }),
   page('approvals', { shows: 'agent' }),
+  page('bulk-jobs', { given: paidInBulk, shows: 'Post corrections' }),
   page('due-diligence?measure=deposits&amount=20&currency=EUR', { check: (_, { text }) => assert.match(text, /p\d+/) }),
   page('payments', { shows: 'sample-in' }),
   page('reports', { shows: 'EUR' }),
@@ -31,6 +34,8 @@ export default [
   page('exceptions?player=@', { given: [...funded, ...afterVoid], shows: 'Compare versions' }),
   page('unallocated?id=sample-stray&gateway=adyen', { shows: '5.00' }),
   page('approval?id={approval}', { shows: 'Ticket-7' }),
+  page('bulk-job?id=@', { given: paidInBulk, shows: 'This posted 1 correction' }),
+  page('new-bulk-job', { note: 'an operator gets no form', shows: 'Not available to your role' }),
   page('person?id=office', { shows: 'sample' }),
   page('provider?id=studio0', { shows: 'Refused requests' }),
   page('gateway?id=bank', { shows: 'bank' }),
