@@ -6,13 +6,13 @@ import { launchBrowser, openTab } from '../../e2e/console/support.js';
 export class Browser {
   #browser;
   #session;
-  #tab;
+  #tabs = new Map();
 
   /** @param {object} node */
   async start(node) {
     this.#browser = await launchBrowser();
     this.#session = await this.#browser.newBrowserCDPSession();
-    this.#tab = await openTab(this.#browser, node, 'operator');
+    for (const who of ['operator', 'platform']) this.#tabs.set(who, await openTab(this.#browser, node, who));
     await this.leave();
     return this;
   }
@@ -23,9 +23,9 @@ export class Browser {
     return new Map(processInfo.map(({ id, cpuTime }) => [id, cpuTime]));
   }
 
-  /** @param {string} address What follows `#/`. @returns {Promise<import('./trial.js').Answer>} */
-  async load(address) {
-    const tab = this.#tab;
+  /** @param {string} address What follows `#/`. @param {string} [who] @returns {Promise<import('./trial.js').Answer>} */
+  async load(address, who = 'operator') {
+    const tab = this.#tabs.get(who);
     const before = await this.#used();
     tab.requests.length = 0;
     await tab.page.goto(`${tab.base}#/${address}`);
@@ -46,8 +46,10 @@ export class Browser {
 
   /** Ends the page's polling. */
   async leave() {
-    await this.#tab.page.goto('about:blank');
-    this.#tab.errors.length = 0;
+    for (const tab of this.#tabs.values()) {
+      await tab.page.goto('about:blank');
+      tab.errors.length = 0;
+    }
   }
 
   async stop() {

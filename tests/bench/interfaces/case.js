@@ -7,7 +7,7 @@
 /**
  * @typedef {object} Details A case needs at least one of `shows`, `rows`, `then` and `check`.
  * @property {string} [note] Tells the case from others with the same line.
- * @property {string} [who] The name of a key. The default is `platform`.
+ * @property {string} [who] The name of a key. The default is `platform`, and for a page `operator`.
  * @property {object | string} [body] A request's JSON.
  * @property {string} [input] A file with a request's CSV body, or with a command's standard input.
  * @property {string} [output] The file that holds a command's answer.

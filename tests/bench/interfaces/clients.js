@@ -82,6 +82,6 @@ async function ctl(trial, each) {
 }
 
 /** @type {Client} */
-const page = async (trial, { line }) => (await trial.site.browser()).load(trial.fill(line));
+const page = async (trial, { line, who }) => (await trial.site.browser()).load(trial.fill(line), who);
 
 export const CLIENTS = { api, ctl, page };

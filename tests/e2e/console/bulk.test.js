@@ -97,7 +97,6 @@ test('a person does the night after a broken game, with a colleague’s approval
   await anna.button('Preview').click();
   await anna.see('Nothing was found. Check the provider, the game and the time zone.');
   anna.assertNoErrors(/status of 400/);
-  await inspect(anna, 'bulk-form');
   await preview(anna, { Game: 'gold' });
   await anna.see('This voids 6 wins of 3 players, in all 4,500.00 EUR.');
   await anna.see('These players have withdrawn 600.00 EUR');
@@ -225,7 +224,6 @@ test('finance pays a spreadsheet of cashback, with a colleague’s approval', as
   await fay.main.getByText('Format options').click();
   await preview(fay, { Encoding: 'cp1252', 'Player column': 'Spieler', 'Amount column': 'Betrag', 'Default currency': 'EUR', 'Ignored columns': 'Stufe' });
   await fay.see(/An earlier bulk job has the same rows.*week-12 /);
-  await inspect(fay, 'bulk-same-rows');
   await fay.stat('Same rows').getByLabel('Include the rows').click();
   await fay.see('This applies no row.');
   fay.assertNoErrors(/status of 40[09]/);

@@ -16,10 +16,14 @@ import { notice, toast } from '../ui/widgets.js';
  * @param {BulkJob} job
  */
 export function runAndShow(job) {
-  runJob(job)
-    .then((ended) => ended?.status === 'finished' && toast(`The job ${job.id} has finished.`))
-    .catch((error) => inform(`The job ${job.id} has not finished`, notice('bad', messageOf(error))))
-    .then(() => currentRoute().page === 'bulk-job' && currentRoute().params.id === job.id && refresh());
+  const showResult = () => currentRoute().page === 'bulk-job' && currentRoute().params.id === job.id && refresh();
+  runJob(job).then((ended) => {
+    if (ended?.status === 'finished') toast(`The job ${job.id} has finished.`);
+    if (ended) showResult();
+  }, (error) => {
+    showResult();
+    inform(`The job ${job.id} has not finished`, notice('bad', messageOf(error)));
+  });
   go(href('bulk-job', { id: job.id }));
 }
 

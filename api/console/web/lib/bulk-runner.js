@@ -48,7 +48,7 @@ export async function runJob(job) {
         run.job = await request({ method: 'POST', path: path`/bulk-jobs/${job.id}/run` });
         run.delay = undefined;
       } catch (error) {
-        if (!(error instanceof ApiError && error.transient)) throw error;
+        if (isOwn() && !(error instanceof ApiError && error.transient)) throw error;
         run.delay = error;
       }
       runEvents.dispatchEvent(new Event('change'));

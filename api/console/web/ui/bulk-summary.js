@@ -27,7 +27,7 @@ export const orderFacts = (job) => [
   ['Category', job.category],
   ['What a player lacks', job.allow_debt && 'Becomes debt'],
   ...(job.terms ? termFacts(job.terms, '') : []),
-  ['Includes rows marked', job.include.map(causeName).join(', ')],
+  ['Includes', job.include.map(causeName).join(', ')],
   ['Reason', job.reason && h('bdi', {}, job.reason)],
 ];
 
@@ -100,7 +100,7 @@ const rowTable = ({ provider, operation }, rows, withCause) => table(rows, [
     `${{ skipped: 'Left out', applied: 'Included' }[state] ?? label(state)}: ${(code ? [code] : notices).map(causeName).join(', ')}` },
   rows.some(({ amount }) => amount) && { title: operation === 'resolve' ? 'Provider’s version adds' : 'Amount', amount: ({ amount }) => amount,
     currency: ({ currency = '' }) => currency, signed: ['correction', 'resolve'].includes(operation) },
-], undefined, { stacked: withCause });
+]);
 
 /**
  * @param {BulkOrder} job

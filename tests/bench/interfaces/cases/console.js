@@ -1,10 +1,11 @@
-// The first load of each page of the console, with the operator's key.
+// The first load of each page of the console, with the operator's key unless the page needs another.
 import assert from 'node:assert/strict';
 
 import { page } from '../case.js';
-import { afterVoid, command, file, funded, player, reason } from '../situations.js';
+import { afterVoid, funded, player, post, reason } from '../situations.js';
 
-const paidInBulk = [player, file('@.csv', 'player,currency,amount\n@,EUR,1.00\n'), command(`bulk correction @ --file @.csv --reason ${reason}`)];
+const JOB = { id: '@', operation: 'correction', reason, file: { csv: 'player,currency,amount\n@,EUR,1\n' } };
+const paidInBulk = [player, post('platform', 'bulk-jobs', JOB), post('platform', 'bulk-jobs/@/run', {})];
 
 export default [
   page('overview', { shows: 'EUR' }),
@@ -35,7 +36,7 @@ export default [
   page('unallocated?id=sample-stray&gateway=adyen', { shows: '5.00' }),
   page('approval?id={approval}', { shows: 'Ticket-7' }),
   page('bulk-job?id=@', { given: paidInBulk, shows: 'This posted 1 correction' }),
-  page('new-bulk-job', { note: 'an operator gets no form', shows: 'Not available to your role' }),
+  page('new-bulk-job', { who: 'platform', shows: 'studio0' }),
   page('person?id=office', { shows: 'sample' }),
   page('provider?id=studio0', { shows: 'Refused requests' }),
   page('gateway?id=bank', { shows: 'bank' }),
