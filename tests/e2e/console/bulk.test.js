@@ -16,7 +16,7 @@ const browser = anna.page.context().browser();
 cluster.keys.fay = await addStaff(cluster, 'fay', { scopes: ['read', 'corrections'], allowance: euros('100') });
 const [operator, fay] = await Promise.all(['operator', 'fay'].map((who) => openTab(browser, cluster.nodes[0], who)));
 
-const WINNERS = ['ann', 'bob', 'cy'];
+const WINNERS = ['Total', '-bob', 'cy']; // a spreadsheet's reader would mistake the first two
 const MEMBERS = Array.from({ length: 260 }, (_, i) => `m${i}`); // more than a job runs in one step
 await Promise.all([...WINNERS, 'honest'].map((id) => cluster.addPlayer(id, '100')));
 for (let i = 0; i < MEMBERS.length; i += 20) await Promise.all(MEMBERS.slice(i, i + 20).map((id) => cluster.addPlayer(id)));
@@ -76,7 +76,7 @@ test('a person does the night after a broken game, with a colleague’s approval
     await play('bets', 'honest', '10', { game: 'dice', round });
     await play('wins', 'honest', '1500', { game: 'dice', round });
   }
-  await send('gateway', `withdrawals/${await hold('ann', '600')}/confirm`, {});
+  await send('gateway', `withdrawals/${await hold('Total', '600')}/confirm`, {});
   await lock('cy', true); // for another cause, so the night must not unlock it
   await nextSecond();
 

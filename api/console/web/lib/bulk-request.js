@@ -1,8 +1,7 @@
 // Turns the form of a bulk job into its request. The server reads the file; the browser only sends its bytes.
 /** @import {Entry, Params, Row} from './types.js' */
-import { ApiError, get } from './api.js';
-import { resultFile } from './bulk.js';
-import { csvFile } from './csv.js';
+import { ApiError } from './api.js';
+import { readAll, readRows } from './bulk.js';
 import { inScreenWords } from './statement-words.js';
 import { label, messageOf } from './text.js';
 import { formatTime, startOfDay, zone } from './time.js';
@@ -40,28 +39,10 @@ const base64Of = (file) => new Promise((resolve, reject) => {
 });
 
 /**
- * @template T
- * @param {string} target
- * @param {string} member The name of the response's list.
- * @param {Params} [filter]
- * @returns {Promise<T[]>}
- */
-async function readAll(target, member, filter) {
-  const found = [];
-  for (let after; after !== null;) {
-    /** @type {Record<string, any>} */
-    const page = await get(target, { ...filter, after, limit: 1000 });
-    found.push(...page[member]);
-    after = page.next ?? null;
-  }
-  return found;
-}
-
-/**
  * @param {Params} [filter]
  * @returns {Promise<Row[]>}
  */
-const readPlays = (filter) => readAll('/reports/exceptions', 'rows', { kind: 'after_void', ...filter });
+const readPlays = (filter) => readAll('/reports/exceptions', 'rows', { kind: 'after_void', ...filter, limit: 1000 });
 
 /**
  * The start of a period that has a whole queue, and the queue's provider if it has only one.
@@ -70,10 +51,20 @@ const readPlays = (filter) => readAll('/reports/exceptions', 'rows', { kind: 'af
  */
 export async function spanOf(queue) {
   /** @type {(Entry | Row)[]} */
-  const items = await (queue === 'held-wins' ? readAll('/held-wins', 'wins') : readPlays());
+  const items = await (queue === 'held-wins' ? readAll('/held-wins', 'wins', { limit: 1000 }) : readPlays());
   const providers = [...new Set(items.map(({ provider }) => provider))];
   const [oldest] = items.map(({ at }) => at).sort();
   return { ...(oldest && { from: localTime(oldest) }), ...(providers.length === 1 && { provider: providers[0] }) };
+}
+
+/**
+ * Rows that the ledger has listed, as a job's file. No spreadsheet opens it, so every id stays as it is.
+ * @param {Row[]} rows
+ * @param {string[]} columns
+ */
+function ownFile(rows, columns) {
+  const lines = [columns, ...rows.map((row) => columns.map((name) => `"${`${row[name]}`.replaceAll('"', '""')}"`))];
+  return { file: { csv: `${lines.join('\n')}\n`, separator: ',', decimal: 'point', literal_ids: true } };
 }
 
 /**
@@ -81,28 +72,21 @@ export async function spanOf(queue) {
  * @param {{from: string, to: string}} period
  */
 async function playsFile(provider, { from, to }) {
-  const columns = ['player', 'currency', 'amount', 'id', 'seq'];
   const plays = (await readPlays({ provider })).filter(({ at }) => Date.parse(at) >= Date.parse(from) && Date.parse(at) < Date.parse(to));
   if (plays.length === 0) throw new Error('No voided play of this provider waits in this period. Check the time zone.');
-  return csvFile([columns, ...plays.map((play) => columns.map((name) => play[name]))]);
+  return ownFile(plays, [...FILE_COLUMNS, 'seq']);
 }
-
-/**
- * The ledger's own ids and amounts need none of the guesses that a spreadsheet does.
- * @param {Blob} file
- */
-const ownFile = async (file) => ({ file: { base64: await base64Of(file), decimal: 'point', literal_ids: true } });
 
 /**
  * @param {Params} values
  * @param {File} [file]
  */
 async function rowsOf(values, file) {
-  if (values.source === 'job') return ownFile(await resultFile(values.of));
+  if (values.source === 'job') return ownFile((await readRows(values.of)).filter(({ state }) => state === 'applied'), ['player']);
   if (file) return { file: { base64: await base64Of(file), ...given(values, FILE_OPTIONS), ...(values.literal_ids && { literal_ids: true }) } };
   const period = { from: instantOf(values.from), to: instantOf(values.to) };
   if (period.from >= period.to) throw new Error('The period must end after it starts. Check From and To.');
-  if (values.operation === 'resolve') return ownFile(await playsFile(values.provider, period));
+  if (values.operation === 'resolve') return playsFile(values.provider, period);
   return { select: { ...period, ...given(values, ['game']), ...(values.held && { held: true }) } };
 }
 

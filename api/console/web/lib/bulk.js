@@ -75,17 +75,29 @@ const COLUMNS = /** @type {const} */ (['player', 'id', 'currency', 'amount', 'st
   'available', 'held', 'bonus', 'debt', 'written_off']);
 
 /**
- * Every row with its result, as CSV.
- * @param {string} id
+ * @template T
+ * @param {string} target
+ * @param {string} member The name of the response's list.
+ * @param {import('./types.js').Query} [query]
+ * @returns {Promise<T[]>} The items of all pages.
  */
-export async function resultFile(id) {
-  /** @type {(string | number | undefined)[][]} */
-  const lines = [[...COLUMNS]];
+export async function readAll(target, member, query) {
+  const found = [];
   for (let after; after !== null;) {
-    /** @type {{rows: BulkRow[], next: string | null}} */
-    const { rows, next } = await get(path`/bulk-jobs/${id}/rows`, { after });
-    lines.push(...rows.map((row) => COLUMNS.map((name) => (name === 'notices' ? row.notices?.join(' ') : row[name]))));
-    after = next;
+    /** @type {Record<string, any>} */
+    const page = await get(target, { ...query, after });
+    found.push(...page[member]);
+    after = page.next ?? null;
   }
-  return csvFile(lines);
+  return found;
 }
+
+/**
+ * @param {string} id Of a job.
+ * @returns {Promise<BulkRow[]>}
+ */
+export const readRows = (id) => readAll(path`/bulk-jobs/${id}/rows`, 'rows');
+
+/** @param {BulkRow[]} rows */
+export const resultFile = (rows) =>
+  csvFile([[...COLUMNS], ...rows.map((row) => COLUMNS.map((name) => (name === 'notices' ? row.notices?.join(' ') : row[name])))]);

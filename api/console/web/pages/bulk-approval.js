@@ -38,11 +38,12 @@ function showChanged() {
  */
 function statedCard(approval, job, status) {
   const stated = `${jobTitle(job)}: ${plural(job.rows, 'row')}, ${amountText(approval)}.`;
+  /** @type {Record<string, Child>} */
   const lines = {
     pending: [resultLine(stated), h('p', 'muted', status)],
     approved: [resultLine('This job was approved.'), h('a', { href: href('bulk-job', { id: job.id }) }, 'See its progress and result')],
-  }[approval.status];
-  return h('section', { class: 'card outcome', 'aria-label': 'Result' }, div({}, lines ?? resultLine(status)));
+  };
+  return h('section', { class: 'card outcome', 'aria-label': 'Result' }, div({}, lines[approval.status] ?? resultLine(status)));
 }
 
 /**

@@ -4,7 +4,7 @@
 import { runAndShow, stopJob } from '../actions/bulk.js';
 import { get, path, saveFile } from '../lib/api.js';
 import { runEvents, runs } from '../lib/bulk-runner.js';
-import { JOB_SCOPES, OPERATIONS, hasBulkJobs, jobTitle, resultFile } from '../lib/bulk.js';
+import { JOB_SCOPES, OPERATIONS, hasBulkJobs, jobTitle, readRows, resultFile } from '../lib/bulk.js';
 import { div, fill, h } from '../lib/dom.js';
 import { go, href, pageSignal, refresh } from '../lib/router.js';
 import { formatCount, messageOf, plural } from '../lib/text.js';
@@ -91,7 +91,7 @@ function statusText({ status }, waiting) {
 function actionsOf(job) {
   const { id, status, operation, result } = job;
   return [
-    button([icon('download'), 'Download'], async () => saveFile(await resultFile(id), `${id}.csv`)),
+    button([icon('download'), 'Download'], async () => saveFile(resultFile(await readRows(id)), `${id}.csv`)),
     status === 'running' && stopButton(job),
     status === 'running' && staffButton(runScopes(job), 'Continue', () => runAndShow(job), 'primary'),
     status !== 'running' && Boolean(result?.waiting) &&

@@ -15,6 +15,9 @@ import { card, clipped, muted, notice, stats } from './widgets.js';
 
 const FUNDS = /** @type {const} */ ([['available', 'Available'], ['held', 'Held'], ['bonus', 'Bonus funds'], ['debt', 'Debt'], ['written_off', 'Written off']]);
 
+/** @type {Record<string, string | undefined>} Of a row with a notice. */
+const STATES = { skipped: 'Left out', applied: 'Included' };
+
 /**
  * @param {BulkOrder} job
  * @returns {[string, Child][]}
@@ -97,7 +100,7 @@ const rowTable = ({ provider, operation }, rows, withCause) => table(rows, [
   rows.some(({ id }) => id) && (provider ? { title: 'Transaction', cell: ({ id, player }) => searchLink(id, player) }
     : { title: 'Reference', cell: ({ id }) => clipped(id) }),
   withCause && { title: 'Result', class: 'wrap', cell: ({ state, code, notices = [] }) =>
-    `${{ skipped: 'Left out', applied: 'Included' }[state] ?? label(state)}: ${(code ? [code] : notices).map(causeName).join(', ')}` },
+    `${STATES[state] ?? label(state)}: ${(code ? [code] : notices).map(causeName).join(', ')}` },
   rows.some(({ amount }) => amount) && { title: operation === 'resolve' ? 'Provider’s version adds' : 'Amount', amount: ({ amount }) => amount,
     currency: ({ currency = '' }) => currency, signed: ['correction', 'resolve'].includes(operation) },
 ]);
@@ -121,7 +124,7 @@ function exceptionsCard(job, { exceptions, causes }) {
  * @returns {{outcome: Child, rows: Child}} What must be read before a decision, and the rows to check it by.
  */
 export function summaryParts(job, summary, { isResult = false, status, onInclude }) {
-  const codes = Object.keys(NOTICES).filter((code) => summary.causes[code] || (onInclude && job.include.includes(code)));
+  const codes = Object.keys(NOTICES).filter((code) => summary.causes[code] || (onInclude && job.include.some((each) => each === code)));
   return {
     outcome: div('stack',
       h('section', { class: 'card bulk-summary', 'aria-label': isResult ? 'Result' : 'Preview' },
