@@ -188,6 +188,8 @@ const WORDS = {
   missing_win: 'The missing win', if_seq: 'round has not changed', no_expiry: 'Until it is confirmed', resent: 'before a restore',
   not_paid: 'but it was not paid', check_debt: 'has no debt', wagering: '7 times', rounds: '9 at',
   spend: 'Spent first: Bonus funds', counts: 'any stakes', on_withdrawal: 'Keeps it', late_spins: 'Held for review',
+  allow_debt: 'lacks: Becomes debt', include: 'Includes: Restricted player',
+  operation: 'Action: ', select: 'Rows: ', file: 'Rows: 1', // a job keeps its rows, and not where they came from
 };
 /** A dry run never waits, a request that waits keeps no maximum, revision or view, and a key that has an allowance may not send `paid`. */
 const NEVER_WAITS = ['dry_run', 'max_write_off', 'if_revision', 'since_seq', 'seen', 'paid'];
@@ -219,6 +221,11 @@ async function waitingRequests(player) {
   const [kept] = await adyen.kept();
   const terms = { wagering: 7, expires_s: days, spend: 'bonus_first', counts: 'all', on_withdrawal: 'keep', late_spins: 'review',
     max_bet: '2.25', max_conversion: '81.25', weights: 'slots', campaign: 'spring', deposit: { gateway, id: 'first-in' } };
+  const job = (id, operation, more) => ({ id, operation, reason: Reason, ...more });
+  const file = (amount) => ({ csv: `player,currency,amount\n${player},EUR,${amount}\n` });
+  await send('platform', 'bulk-jobs', job('halted', 'correction', { file: file('22.25') }));
+  await send('platform', 'bulk-jobs/halted/stop', { reason: Reason });
+  const select = { from: '2020-01-01T00:00:00Z', to: new Date().toISOString() };
 
   return [
     ['deposit', 'deposits', pay('new-in', '11.25', why)],
@@ -227,7 +234,7 @@ async function waitingRequests(player) {
     ['reverseChargeback', 'chargebacks/old-chargeback/reverse', paying, 'old-chargeback'],
     ['reverseRefund', 'refunds/old-refund/reverse', paying, 'old-refund'],
     ['createCorrection', 'corrections', money('fix', player, '14.25', { category: 'goodwill', ...why }), 'Credit: 14.25'],
-    ['createCorrection', 'corrections', { id: 'take', player, currency: 'EUR', amount: '-1', reason: Reason }, 'Debit: 1.00 EUR'],
+    ['createCorrection', 'corrections', { id: 'take', player, currency: 'EUR', amount: '-1', allow_debt: true, reason: Reason }, 'Debit: 1.00 EUR'],
     ['createCorrection', 'corrections', money('from-row', player, '2.25', { resolves: doubt.seq, resolves_id: 'doubt', reason: Reason })],
     ['resolveException', `exceptions/${late.seq}/resolve`, { id: late.id, player, version: 'casino', ...why }],
     ['releaseWin', `wins/${player}-win/release`, { ...playing, missing_win: true, without_stake: true, ...await seen('r') }, `${player}-win`],
@@ -249,11 +256,17 @@ async function waitingRequests(player) {
     ['assignUnallocated', 'unallocated/stray/assign', { gateway: adyen.gateway, player, reason: Reason }, 'Amount: 17.00 EUR'],
     ['refundUnallocated', 'unallocated/stray/refund', { gateway: adyen.gateway, reason: Reason }, 'Payment: stray'],
     ['dismissKeptEvent', `kept-events/${kept.id}/dismiss`, { reason: Reason }, 'lost-payout'],
+    ['startBulkJob', 'bulk-jobs', job('all-wins', 'void', { provider, select }), 'Void wins'],
+    ['startBulkJob', 'bulk-jobs', job('debits', 'correction', { file: file('-23.25'), category: 'typo', allow_debt: true, include: ['restricted'] }), 'Post corrections'],
+    ['startBulkJob', 'bulk-jobs', job('gifts', 'bonus', { file: file('24.25'), terms: { wagering: 7, expires_s: days, campaign: 'spring' } }), 'Grant bonuses'],
+    ['startBulkJob', 'bulk-jobs', job('plays', 'resolve',
+      { provider, version: 'casino', file: { csv: `player,currency,amount,id,seq\n${player},EUR,4,${late.id},${late.seq}\n` } }), 'Decide voided plays'],
+    ['resumeBulkJob', 'bulk-jobs/halted/resume', { reason: 'Checked again' }, 'Name: halted'],
   ];
 }
 
 const textsOf = (body) => Object.entries(body).flatMap(([name, value]) =>
-  (typeof value === 'object' ? textsOf(value) : name === 'expires_s' ? `${value / 86400} days` : WORDS[name] ?? `${value}`.replace(/^-/, '')));
+  WORDS[name] ?? (typeof value === 'object' ? textsOf(value) : name === 'expires_s' ? `${value / 86400} days` : `${value}`.replace(/^-/, '')));
 
 test('every field of every request that can wait is shown to its approver', async () => {
   const requests = await waitingRequests('dee');

@@ -61,5 +61,5 @@ export function bulkApproval(approval, order, { status, mayApprove, details }) {
       noticeList(noticeWarnings(approval)),
       parts && mayApprove && decisionBar(look, (values) => approveAndRun(approval, values), showChanged),
       parts?.rows),
-    div('stack', card('Job', facts([['Name', job.id], ...orderFacts(job)])), details));
+    div('stack', card('Request', facts([['Name', job.id], ...orderFacts(job)])), details));
 }
