@@ -18,7 +18,7 @@ const GROUPS = {
 const addDays = (day, days) => new Date(Date.parse(day) + days * 86_400_000).toISOString().slice(0, 10);
 
 /** The console's reads of one record by an id that the benchmark lacks, and its calls to a provider. */
-export const NOT_MEASURED = ['approvals/*', 'players/*/bonuses/*', 'reconciliations/*', 'unallocated/*', 'free-rounds/bets', 'games'];
+export const NOT_MEASURED = ['approvals/*', 'bulk-jobs/*', 'players/*/bonuses/*', 'reconciliations/*', 'unallocated/*', 'free-rounds/bets', 'games'];
 
 /**
  * @param {string} today
@@ -62,6 +62,7 @@ export function callsOf(today, entry) {
     list('attention: gateway events', 'kept-events'),
     list('attention: closed accounts', 'players', { status: 'closed_with_funds' }),
     list('attention: approvals', 'approvals'),
+    list('bulk jobs', 'bulk-jobs'),
     list('approvals: of a person', 'approvals', { principal: 'office', status: 'all' }),
     ['gateway: settings', 'gateways/bank'],
     list('gateway: refused requests', 'gateways/bank/requests'),

@@ -82,7 +82,7 @@ function runningPage(run) {
  */
 function statusText({ status }, waiting) {
   if (status === 'running') return 'This tab is not running the job, which moves only while someone does. Continue is safe even if a colleague runs it too.';
-  if (waiting === 0) return undefined;
+  if (waiting === 0) return status === 'stopped' ? 'Every row had run when the job stopped. Resume only marks it as finished.' : undefined;
   const cause = status === 'stopped' ? 'Staff, a restore or the end of its seven days have stopped the job.' : 'A restore has lost rows of the job, or kept them from running.';
   return `${cause} Its ${plural(waiting, 'waiting row')} can be resumed within seven days of its first start.`;
 }
@@ -94,7 +94,7 @@ function actionsOf(job) {
     button([icon('download'), 'Download'], async () => saveFile(resultFile(await readRows(id)), `${id}.csv`)),
     status === 'running' && stopButton(job),
     status === 'running' && staffButton(runScopes(job), 'Continue', () => runAndShow(job), 'primary'),
-    status !== 'running' && Boolean(result?.waiting) &&
+    (status === 'stopped' || (status === 'finished' && Boolean(result?.waiting))) &&
       staffButton(OPERATIONS[operation].scopes, 'Resume', () => go(href('new-bulk-job', { resume: id })), 'primary'),
     status !== 'running' && operation === 'lock' && Boolean(result?.applied) &&
       staffButton(OPERATIONS.unlock.scopes, 'Unlock these players', () => go(href('new-bulk-job', { operation: 'unlock', of: id }))),
