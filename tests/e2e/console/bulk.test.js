@@ -269,6 +269,21 @@ test('a job of bonuses has the terms of its form, and its name cannot be used ag
   anna.assertNoErrors(/status of 409/);
 });
 
+test('a correction that may be for an open exception needs a tick', async () => {
+  await cluster.addPlayer('eve', '100');
+  const { id: bet } = await play('bets', 'eve', '7');
+  await play('wins', 'eve', '0', { bet });
+  await send('provider', 'rollbacks', money('eve', undefined, { original: bet }));
+  await read('reports/exceptions?player=eve'); // waits for the row
+  await fay.open('new-bulk-job');
+  await upload(fay, Buffer.from('Player,Currency,Amount\neve,EUR,-7\n'));
+  await preview(fay, { Name: 'stakes' });
+  await fay.see(/Line 2 has the amount of its player's open exception “Stake returned, but its win stands”.* singly\./);
+  await fay.stat('Open exception').getByLabel('Include the rows').click();
+  await fay.see('This posts 1 correction for 1 player, in all 7.00 EUR from them.');
+  fay.assertNoErrors(/status of 400/);
+});
+
 test('a debit can leave a debt', async () => {
   await cluster.addPlayer('dan', '2.50');
   await boss.open('player', { id: 'dan' });

@@ -132,6 +132,7 @@ export function jobErrorText(error) {
     .replace('--currency', '“Default currency”')
     .replace(/^to must have passed.*/, '“To” must have passed. Check the time zone, and this computer’s clock.')
     .replace(/ Wins that were left out[^.]*: 0\./, '')
+    .replace(/(?<=open exception )\w+/, (kind) => `“${label(kind)}”`)
     .replace(/, or include exception\b[^.]*/, '')
     .replace(/ To book the rows once more.*/, ''));
 }
