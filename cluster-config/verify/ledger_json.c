@@ -457,6 +457,7 @@ static bool has_own_hash(const struct action *a)
  * code. A node of 0.3.0 or older sends only the code, so the hash decides among them. */
 static int read_outcome(const struct reader *in, struct action *a)
 {
+    constexpr unsigned VERDICTS_BELOW = 512; /* a unit test reads every verdict back */
     bool numbered = member(in, "outcome_number") != NULL, found = false;
     struct slice text;
     uint64_t number;
@@ -468,8 +469,8 @@ static int read_outcome(const struct reader *in, struct action *a)
     if (a->asked) {
         text = slice_of(verdict_code(VERDICT_APPLIED));
     }
-    for (unsigned v = 0; v <= UINT8_MAX; v++) {
-        if (!verdict_known(v) || (numbered && v != number) ||
+    for (unsigned v = 0; v < VERDICTS_BELOW; v++) {
+        if ((numbered && v != number) || !verdict_known(v) ||
             !slice_is(text, verdict_code((enum verdict)v))) {
             continue;
         }

@@ -31,6 +31,7 @@ static bool check_lock(struct row_case *r, const struct player *p)
     const bool strengthens = c->withdrawals_locked && !p->locked_by_compliance &&
                              (rules_sender_rights(r->state, c).scopes & SCOPE_COMPLIANCE) != 0;
 
+    r->was_locked = c->withdrawals_locked && p->withdrawals_locked;
     return p->withdrawals_locked != c->withdrawals_locked || strengthens || is_done(r);
 }
 
@@ -61,14 +62,21 @@ static bool is_held_by_ceiling(const struct entry_ref *credit)
            cause == HOLD_CAUSE_STOPPED || cause == HOLD_CAUSE_CURRENCY;
 }
 
-/* A request's adjustments go with its last win, so the void of another win depends on this one. */
+/* A request's adjustments go with its last win, so the void of another win depends on this one.
+ * So does the void of an adjustment that pays. */
 static bool shares_adjustments(const struct state *s, const struct entry_ref *credit)
 {
     struct request_entries request;
 
     request_read(s, credit, &request);
-    return request.adjustments.n > 0 &&
-           (request.paying.n > 1 || credit->record.type == COMMAND_ADJUST);
+    bool has_credit = false;
+    struct record adjustment;
+
+    for (unsigned i = 0; i < request.adjustments.n; i++) {
+        TRY(state_record, s, request.adjustments.seqs[i], &adjustment);
+        has_credit |= adjustment.credit.kind == ACCOUNT_PLAYER;
+    }
+    return has_credit || (request.adjustments.n > 0 && request.paying.n > 1);
 }
 
 static bool is_credit_of_row(const struct record *e, const struct bulk_row *row)

@@ -51,6 +51,7 @@ struct row_case {
     struct bulk_row row;
     struct bulk_step step;
     struct bulk_result result;
+    bool was_locked; /* its lock only strengthens another, which no unlock of the job may lift */
 };
 
 /* checks.c: returns false, with the row's result, if its step must not run. */

@@ -128,6 +128,39 @@ test('a job refuses what needs a person, and staff can still decide it singly', 
   assert.equal(await cash(player), 110);
 });
 
+test("a void does not take held money beyond its row's amount", async () => {
+  const [player, id] = [await newPlayer(), unique('w')];
+  await ok('provider', 'transactions', { id: unique('t'), player, currency: 'EUR', items: [{ type: 'win', id, amount: '5' }, { type: 'adjust', id: unique('a'), amount: '10000' }] });
+  assert.deepEqual(await ends(ofWins('void', [{ player, id, amount: '5' }])), ['decide_singly']);
+});
+
+test('an early row is refused if a later one can void an adjustment of its request', async () => {
+  const [player, id, paying5] = [await newPlayer(), `a-${unique('w')}`, `z-${unique('a')}`];
+  const items = [{ type: 'win', id, amount: '10' }, { type: 'adjust', id: unique('a'), amount: '-8' }, { type: 'adjust', id: paying5, amount: '5' }];
+  await ok('provider', 'transactions', { id: unique('t'), player, currency: 'EUR', items });
+  const rows = [{ player, id, amount: '10' }];
+  for (let i = 0; i < 60; i++) rows.push(await newWin(player, '1'));
+  const job = ofWins('void', [...rows, { player, id: paying5, amount: '5' }]);
+  const preview = await previewOf(job);
+  const result = await complete(cluster, 'platform', job);
+  assert.deepEqual([preview.applied, preview.totals[0].available], [result.applied, result.totals[0].available]);
+});
+
+test("a preview that has skipped a stopped game's win does not serve after the lift", async () => {
+  const [player, ann] = [await newPlayer(), await hire(cluster, '500')];
+  const { stops: [stop] } = await ok('operator', 'stops', { what: 'wins', provider: 'demo', game: 'book', reason });
+  const job = ofWins('release', [await newWin(player, '450', { game: 'book' })]);
+  const { body: { seen, preview } } = await ann.post('bulk-jobs', { ...job, seen: '' });
+  await ok('operator', `stops/${stop.id}/lift`);
+  assert.deepEqual([preview.skipped, outcome(await ann.post('bulk-jobs', { ...job, seen }))], [1, 'notices']);
+});
+
+test("compliance's lock of a locked player is not the job's to lift", async () => {
+  const [player, clerk] = [await newPlayer(), await addStaff(cluster, unique('clerk'), { scopes: ['read', 'players'] })];
+  await cluster.ok(clerk, 'PATCH', `/v1/players/${player}`, { withdrawals_locked: true, reason });
+  assert.deepEqual(await ends({ id: unique('job'), operation: 'lock', file: { csv: csvOf(['player'], [{ player }]) } }), ['already_done']);
+});
+
 test('a version is refused for a play that has changed, or for a row with another id', async () => {
   const player = await newPlayer();
   const { id } = await newWin(player, '50', { round: player });

@@ -321,14 +321,14 @@ static void every_field_is_described(void **state)
         yaml_node_t *body = get(b, operation_of(b, &v1_mount.routes[i]), "requestBody");
         yaml_node_t *form = get(b, get(b, body, "content"), "application/json");
 
-        if (v1_mount.routes[i].body == BODY_STREAM) {
+        if (v1_mount.routes[i].body == BODY_STREAM && form == NULL) {
             assert_non_null(get(b, get(b, body, "content"), "text/csv"));
         } else if (body != NULL) {
             yaml_node_t *schema = resolve(b, get(b, form, "schema"));
 
             assert_string_equal(text_of(get(b, schema, "additionalProperties")), "false");
             assert_string_equal(text_of(get(b, body, "required")),
-                                v1_mount.routes[i].body == BODY_REQUIRED ? "true" : "false");
+                                v1_mount.routes[i].body != BODY_OPTIONAL ? "true" : "false");
             check_fields(b, &v1_mount.routes[i], schema);
             checked++;
         }
