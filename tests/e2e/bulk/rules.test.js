@@ -158,7 +158,10 @@ test("a preview that has skipped a stopped game's win does not serve after the l
 test("compliance's lock of a locked player is not the job's to lift", async () => {
   const [player, clerk] = [await newPlayer(), await addStaff(cluster, unique('clerk'), { scopes: ['read', 'players'] })];
   await cluster.ok(clerk, 'PATCH', `/v1/players/${player}`, { withdrawals_locked: true, reason });
-  assert.deepEqual(await ends({ id: unique('job'), operation: 'lock', file: { csv: csvOf(['player'], [{ player }]) } }), ['already_done']);
+  const compliance = await addStaff(cluster, unique('aml'), { scopes: ['read', 'compliance'], service: true });
+  const result = await complete(cluster, compliance, { id: unique('job'), operation: 'lock', file: { csv: csvOf(['player'], [{ player }]) } });
+  assert.deepEqual([result.applied, result.already_done], [0, 1]);
+  assert.equal((await cluster.request(clerk, 'PATCH', `/v1/players/${player}`, { withdrawals_locked: false, reason })).status, 403);
 });
 
 test('a version is refused for a play that has changed, or for a row with another id', async () => {
