@@ -125,10 +125,10 @@ test('a node that runs out of memory says so before it stops', async (t) => {
 
   const limit = await run('prlimit', [`--pid=${node.process.pid}`, '--data=1000000', '--core=0']);
   assert.equal(limit.code, 0, limit.stderr);
-  // Parsing this body takes more than the heap has to spare.
+  // The heap can have room for one such body, but not for sixteen.
   const body = { players: Array.from({ length: 1000 }, (_, i) => ({ id: `${i}`.padEnd(900, '.') })) };
   await waitFor('the node to stop', async () => {
-    await node.request('operator', 'POST', '/v1/imports/players', body).catch(() => {});
+    await Promise.allSettled(Array.from({ length: 16 }, () => node.request('operator', 'POST', '/v1/imports/players', body)));
     return !node.process;
   });
   await node.exits('SIGABRT');
