@@ -13,7 +13,7 @@ asan-programs:
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) \
 	    $(call with_asan,$(SCENARIOS) $(MODEL) $(REPLAY) $(FUZZ_TARGETS:=.replay))
 
-asan-unit:
+asan-unit: ## the unit tests under ASan and UBSan
 	@$(MAKE) --no-print-directory -j$(JOBS) $(ASAN) unit
 
 # The model's logs take too long under ASan, so their failed reads are tried without it.

@@ -50,5 +50,5 @@ e2e-check:
 e2e-console:
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_LONG),$(filter tests/e2e/console/%,$(E2E_TESTS)))"
 
-e2e-long:
+e2e-long: ## the end-to-end files that take too long for CI
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(E2E_LONG)" E2E_JOBS=2

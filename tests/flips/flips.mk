@@ -13,6 +13,6 @@ $(BUILD)/tests/unit/statemachine/test_store_flips: $(BUILD)/tests/cluster/flips.
 flips: $(BINARIES) $(FLIPS) ## flip bits in the store of a real leader: N=flips SEED=n
 	@$(FLIPS) $(BUILD)/florind $(or $(N),5000) $(or $(SEED),1) $$((2 * $(JOBS)))
 
-flips-check: $(BINARIES) $(FLIPS) $(FLIPS_CASES)
+flips-check: $(BINARIES) $(FLIPS) $(FLIPS_CASES) ## a short run of `make flips`, and its fixed cases
 	@TEST_JOBS=2 tests/run.sh flips "$(FLIPS) $(BUILD)/florind 48 1 2" \
 	    "$(FLIPS_CASES) $(BINARIES)"

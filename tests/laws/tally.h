@@ -5,7 +5,7 @@
 
 #include "statemachine/types/command.h"
 
-enum { TALLY_CASES_MAX = 256 };
+enum { TALLY_CASES_MAX = 512 };
 
 /* What the trials of mix/ draw. */
 enum feature {

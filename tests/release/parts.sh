@@ -14,7 +14,7 @@ has_clang() { has_root || command -v clang-22; }
 has_micromamba() { command -v micromamba || [ -e "${BUILD:-build}/kubernetes/installed" ]; }
 
 # Options of the calling make, or of the shell, must not narrow a suite or give it another program.
-unset MAKEFLAGS MFLAGS MAKELEVEL ONLY ALL FILES DIR DEV LTO SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
+unset MAKEFLAGS MFLAGS MAKELEVEL ONLY FILES DIR DEV LTO SANITIZE DEFINES N SEED SEEDS NODES SHARDS NEMESIS WORKLOAD SHORT
 unset CLIENTS RATE EPISODE SKIP_TESTS FLORIND OPTIMIZE STORE
 make=(make --no-print-directory)
 parallel=("${make[@]}" "-j$(nproc)") # for the targets that do not choose their own jobs
@@ -31,7 +31,7 @@ for first in $(seq "$first_seed" 250 $((first_seed + 2999))); do
     piece "sim/$seeds" 20m '' "${parallel[@]}" sim "SEEDS=$seeds"
 done
 
-piece lint 60m git_history "${make[@]}" lint ALL=1
+piece lint-all 60m git_history "${make[@]}" lint-all
 piece asan-unit 60m '' "${make[@]}" asan-unit
 piece e2e-long 60m '' "${parallel[@]}" e2e-long
 piece e2e-asan 90m '' "${parallel[@]}" e2e-asan
