@@ -36,19 +36,24 @@ e2e-asan: ## the shard, report, dialect, launch, archive and restore end-to-end 
 e2e-sanitized: $(BINARIES) $(SITE) $(COPY_BALANCE) $(APPEND_COMMANDS) $(SLOW_DISK) $(NPM_TOOLS)
 	@TEST_JOBS=4 FLORIND=$(BUILD)/$(NODE_BUILD)/florind $(E2E_RUN) e2e-$(NODE_BUILD) $(E2E_SANITIZED)
 
+# A browser costs several times what a node does, so CI runs a sample of the console's files.
+E2E_CONSOLE := $(patsubst %,tests/e2e/console/%.test.js,bulk compliance currencies first-screen \
+    held-stakes level-10 missing-wins paid-once payments person preview stops versions)
+
 # Each of these takes several times the CPU time of an ordinary file. `make e2e ONLY=` runs them too.
 E2E_LONG := $(patsubst %,tests/e2e/%.test.js,alerts/outages analysis/totals \
-    $(addprefix archive/,mishaps room s3 years) console/two-people dev/florin-dev \
+    $(addprefix archive/,mishaps room s3 years) dev/florin-dev \
     files/safeguards files/workbook full-store $(addprefix large-store/,held-log hold lost-sender) \
     proxy-file repeated-updates $(addprefix reports/,due-diligence property rebuild threads) \
-    $(addprefix restore/,follow overlap remote second-attempt shards site) slow-apply)
+    $(addprefix restore/,follow overlap remote second-attempt shards site) slow-apply) \
+    $(filter-out $(E2E_CONSOLE),$(wildcard tests/e2e/console/*.test.js))
 
 # `make check-slow` has the first two, and `make release-check` the third.
 e2e-check:
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_LONG) tests/e2e/console/%,$(E2E_TESTS))"
 
 e2e-console:
-	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(filter-out $(E2E_LONG),$(filter tests/e2e/console/%,$(E2E_TESTS)))"
+	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(E2E_CONSOLE)"
 
 e2e-long: ## the end-to-end files that take too long for CI
 	@$(MAKE) --no-print-directory e2e E2E_TESTS="$(E2E_LONG)" E2E_JOBS=2

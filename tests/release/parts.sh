@@ -33,7 +33,7 @@ done
 
 piece lint-all 60m git_history "${make[@]}" lint-all
 piece asan-unit 60m '' "${make[@]}" asan-unit
-piece e2e-long 60m '' "${parallel[@]}" e2e-long
+piece e2e-long 120m '' "${parallel[@]}" e2e-long
 piece e2e-asan 90m '' "${parallel[@]}" e2e-asan
 piece failpoints 30m '' "${parallel[@]}" failpoints
 piece flips-check 30m '' "${parallel[@]}" flips-check
