@@ -258,6 +258,7 @@ static bool stops_or_waits(struct cluster *c, struct http *http, int full, int o
     int status = 0;
 
     while (waitpid(c->nodes[full].pid, &status, WNOHANG) == 0) {
+        leave(c, full, 0); /* also the room of the files that the node has deleted */
         place_bets(c, http, other, *number, 100);
         *number += 100;
         if (cluster_log_says(c, full, "only 0 are available: free some space")) {
@@ -283,7 +284,6 @@ static void follower_full(struct cluster *c, struct http *http, int *number)
     int other = (leader + 2) % NODES;
     bool stopped;
 
-    leave(c, full, 0);
     stopped = stops_or_waits(c, http, full, other, number);
     place_bets(c, http, other, *number, 50);
     *number += 50;
