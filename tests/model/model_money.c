@@ -337,7 +337,7 @@ static void note_effects(struct model *m, const struct deed *d, wide_sum unheld_
     note->bonus_paid_minor = d->bonus_paid_minor;
     note->basis = d->basis;
     note->settle_seq = d->settle_seq;
-    note->withheld = d->withheld || (m->level_11 && m->records[m->seq - 1].held);
+    note->withheld = d->withheld;
     note->unmatched = d->unmatched;
     note->prepaid_minor = d->prepaid_minor;
     note->taken_minor = d->taken_minor;

@@ -158,6 +158,7 @@ static void judge(struct night *n)
     sometimes(t, n->gain_minor > max_loss_minor, "the players gain more than max_loss");
     if (t->run.level >= FEATURE_LEVEL_11) {
         expect(t, n->gain_minor <= loss_minor, "the players gain no more than the reported loss");
+        /* Exception: staff's voids are never refused, and one can return yesterday's fee. */
         expect(t, loss_minor - n->voided_minor <= 2 * max_loss_minor,
                "the loss without staff's part is at most twice max_loss");
     }
@@ -220,6 +221,8 @@ static void play_day(struct night *n)
         if (player != EVE && one_in(t, 3)) {
             player_acts(n, player);
         } else if (player != EVE && one_in(t, 5)) {
+            /* Exception: staff leave `eve` alone. Their void of one of a request's two wins leaves
+             * her that request's fee until they void the other. */
             staff_decide(n, player);
         } else if (one_in(t, 30)) {
             optional(t, "as boss {stop|lift|lift} {bets|wins} thief {slots|}");
