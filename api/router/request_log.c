@@ -100,7 +100,7 @@ static void log_principal(const struct exchange *x)
         report(x->api->reporter, LEVEL_WARN, "api",
                "a win or rollback was refused: the player may be unpaid",
                "provider=%s request=%s%s refused=%u code=%s "
-               "remedy=\"see docs/monitoring/README.md#florinproviderunpaid\"",
+               "remedy=\"see docs/monitoring/alerts.md#florinproviderunpaid\"",
                principal_of(x), m.request, m.ids, x->unpaid,
                x->problem.status != 0 ? x->problem.code : "-");
     }

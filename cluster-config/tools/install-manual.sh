@@ -13,7 +13,7 @@ for part in docs/*; do
     rm -rf "${manual:?}/${part#docs/}" # its pages may have moved since an earlier install
     cp -R "$part" "$manual"
 done
-cp cluster-config/deploy/monitoring/* "$manual/monitoring"
+cp cluster-config/deploy/monitoring/florin-alerts.yml cluster-config/deploy/monitoring/florin-dashboard.json "$manual/monitoring"
 gzip -9n <debian/changelog >"$manual/changelog.gz"
 # shellcheck disable=SC2016 # the backticks are Markdown
 find "$manual" -name '*.md' -exec sed -i -E \

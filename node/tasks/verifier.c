@@ -100,7 +100,7 @@ static void end_attempt(struct verifier *v, uint64_t now_ms)
     } else if (rv == FAILED) {
         v->books = BOOKS_WRONG;
         report(reporter, LEVEL_ERROR, "node", "the books do not verify: balances may be wrong",
-               "why=\"%s\" remedy=\"see docs/monitoring/README.md#florinbookswrong\"", fault.text);
+               "why=\"%s\" remedy=\"see docs/monitoring/alerts.md#florinbookswrong\"", fault.text);
     } else if (rv == CANCELLED) {
         report(reporter, LEVEL_WARN, "node",
                "stopped verifying the books: half of the store's free space is gone",

@@ -3,9 +3,7 @@ import assert from 'node:assert/strict';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
-import { blocks, captures, ctlCommands, exists, files, help, pages, prose, read } from './pages.js';
-
-const slug = (heading) => heading.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
+import { blocks, captures, ctlCommands, exists, files, help, pages, prose, read, slug } from './pages.js';
 
 function resolves(target) {
   const [path, anchor] = target.split('#');

@@ -12,6 +12,9 @@ export const read = (path) => readFileSync(join(ROOT, path), 'utf8');
 export const help = (program) => output(join(BUILD, program), '--help');
 export const captures = (text, pattern) => [...text.matchAll(pattern)].map((match) => match[1]);
 
+/** A heading's anchor. */
+export const slug = (heading) => heading.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
+
 export const files = output(join(ROOT, 'cluster-config/tools/files.sh'))
   .split('\n')
   .filter((path) => path && exists(path) && !/\/corpus\/|node_modules/.test(path));

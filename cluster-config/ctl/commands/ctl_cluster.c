@@ -187,7 +187,7 @@ static void show_checks(const struct ctl_view *v)
 
         if (json_is_true(json_object_get(unverified, "failed"))) {
             printf("node %lld: its books do not verify: see its log, and "
-                   "docs/monitoring/README.md#florinbookswrong\n",
+                   "docs/monitoring/alerts.md#florinbookswrong\n",
                    ctl_number(row, "node"));
         } else if (unverified != NULL && ctl_number(unverified, "percent") == 0) {
             printf(

@@ -1,5 +1,5 @@
 # Each rule with figures at which it must fire, and figures at which it must not.
-# promtool test rules cluster-config/deploy/monitoring/florin-alerts-test.yml
+# tests/cluster/rules.sh cluster-config/deploy/monitoring/florin-alerts-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 15s
 group_eval_order: [florin, florin-history, florin-business]
@@ -15,7 +15,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a has no leader and cannot accept writes."
-              runbook: "docs/monitoring/README.md#florinnoleader"
+              runbook: "docs/monitoring/alerts.md#florinnoleader"
   - interval: 1m
     input_series:
       - {series: 'florin_leader{cluster="a",instance="n1"}', values: '0x40'}
@@ -38,11 +38,11 @@ tests:
           - exp_labels: {severity: "page", job: "florin-haproxy", instance: "p1"}
             exp_annotations:
               summary: "The proxy at p1 serves no bets."
-              runbook: "docs/monitoring/README.md#florinproxydown"
+              runbook: "docs/monitoring/alerts.md#florinproxydown"
           - exp_labels: {severity: "page", job: "florin-public", instance: "p2"}
             exp_annotations:
               summary: "The proxy at p2 serves no bets."
-              runbook: "docs/monitoring/README.md#florinproxydown"
+              runbook: "docs/monitoring/alerts.md#florinproxydown"
   - interval: 1m
     input_series:
       - {series: 'haproxy_server_status{job="florin-haproxy",instance="p1",proxy="nodes",server="node2",state="UP"}', values: '1x2 0x20'}
@@ -56,7 +56,7 @@ tests:
           - exp_labels: {severity: "warn", job: "florin-haproxy", instance: "p1", proxy: "nodes", server: "node2", state: "UP"}
             exp_annotations:
               summary: "The proxy at p1 cannot fall back to another host."
-              runbook: "docs/monitoring/README.md#florinproxylackshost"
+              runbook: "docs/monitoring/alerts.md#florinproxylackshost"
   - interval: 1m
     input_series:
       - {series: 'haproxy_frontend_denied_connections_total{instance="p1",proxy="cluster"}', values: '7x5 8+1x20'}
@@ -70,7 +70,7 @@ tests:
           - exp_labels: {severity: "warn", instance: "p1", proxy: "cluster"}
             exp_annotations:
               summary: "The proxy at p1 refuses some connections of a client."
-              runbook: "docs/monitoring/README.md#florinproxyrefusing"
+              runbook: "docs/monitoring/alerts.md#florinproxyrefusing"
   - interval: 1m
     input_series:
       - {series: 'probe_ssl_earliest_cert_expiry{job="florin-public",instance="p1"}', values: '1210000x20'}
@@ -87,7 +87,7 @@ tests:
           - exp_labels: {severity: "warn", job: "florin-public", instance: "p1"}
             exp_annotations:
               summary: "The public certificate at p1 expires within 14 days."
-              runbook: "docs/monitoring/README.md#florinpubliccertificateexpiring"
+              runbook: "docs/monitoring/alerts.md#florinpubliccertificateexpiring"
   - interval: 1m
     input_series:
       - {series: 'up{job="florin-public",instance="p1"}', values: '1x2 0x20'}
@@ -101,7 +101,7 @@ tests:
           - exp_labels: {severity: "warn", job: "florin-public", instance: "p1"}
             exp_annotations:
               summary: "Nothing probes the public port at p1."
-              runbook: "docs/monitoring/README.md#florinprobedown"
+              runbook: "docs/monitoring/alerts.md#florinprobedown"
   - interval: 1m
     input_series:
       - {series: 'florin_log_lines_dropped_total{instance="p1"}', values: '7x5 8+1x20'}
@@ -115,7 +115,7 @@ tests:
           - exp_labels: {severity: "warn", instance: "p1"}
             exp_annotations:
               summary: "p1 drops log lines, because nothing reads them."
-              runbook: "docs/monitoring/README.md#florinloglinesdropped"
+              runbook: "docs/monitoring/alerts.md#florinloglinesdropped"
   - interval: 1m
     input_series:
       - {series: 'florin_https_handshakes_delayed_total{cluster="a",instance="n1"}', values: '0x5 1500x10'}
@@ -134,7 +134,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 gets more TLS handshakes than it can complete in time."
-              runbook: "docs/monitoring/README.md#florinhandshakesdelayed"
+              runbook: "docs/monitoring/alerts.md#florinhandshakesdelayed"
       - eval_time: 5m
         alertname: FlorinProxyFull
         exp_alerts: []
@@ -144,11 +144,11 @@ tests:
           - exp_labels: {severity: "page", instance: "p1", proxy: "cluster"}
             exp_annotations:
               summary: "HAProxy at p1 is near its limit of connections."
-              runbook: "docs/monitoring/README.md#florinproxyfull"
+              runbook: "docs/monitoring/alerts.md#florinproxyfull"
           - exp_labels: {severity: "page", instance: "p2"}
             exp_annotations:
               summary: "HAProxy at p2 is near its limit of connections."
-              runbook: "docs/monitoring/README.md#florinproxyfull"
+              runbook: "docs/monitoring/alerts.md#florinproxyfull"
   # All nodes die: none has figures any more.
   - interval: 1m
     input_series:
@@ -166,7 +166,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a has no leader and cannot accept writes."
-              runbook: "docs/monitoring/README.md#florinnoleader"
+              runbook: "docs/monitoring/alerts.md#florinnoleader"
   - interval: 1m
     input_series:
       - {series: 'up{job="florin",cluster="a",instance="n1"}', values: '0x40'}
@@ -177,7 +177,7 @@ tests:
           - exp_labels: {severity: "warn", job: "florin", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 of a is unreachable, or Prometheus lacks a key for its /metrics."
-              runbook: "docs/monitoring/README.md#florinnodedown"
+              runbook: "docs/monitoring/alerts.md#florinnodedown"
   - interval: 1m
     input_series:
       - {series: 'up{job="florin",cluster="a",instance="n1"}', values: '1x40'}
@@ -204,7 +204,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "If one more voter fails, a loses its quorum."
-              runbook: "docs/monitoring/README.md#florinquorumatrisk"
+              runbook: "docs/monitoring/alerts.md#florinquorumatrisk"
   # Both stand-bys are down, and one node has lost a link.
   - interval: 1m
     input_series:
@@ -234,7 +234,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n2"}
             exp_annotations:
               summary: "n2 cannot reach a leader, although a has one."
-              runbook: "docs/monitoring/README.md#florinnodewithoutleader"
+              runbook: "docs/monitoring/alerts.md#florinnodewithoutleader"
   # Nobody leads here: that is FlorinNoLeader's; another cluster's leader does not count.
   - interval: 1m
     input_series:
@@ -256,7 +256,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "a changed its leader more than five times in ten minutes."
-              runbook: "docs/monitoring/README.md#florinleaderunstable"
+              runbook: "docs/monitoring/alerts.md#florinleaderunstable"
   - interval: 1m
     input_series:
       - {series: 'florin_leader_changes_total{cluster="a",instance="n1"}', values: '1x40'}
@@ -274,7 +274,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1", peer: "2"}
             exp_annotations:
               summary: "n1 has no connection to node 2."
-              runbook: "docs/monitoring/README.md#florinpeerlinkdown"
+              runbook: "docs/monitoring/alerts.md#florinpeerlinkdown"
   - interval: 1m
     input_series:
       - {series: 'florin_peer_connected{cluster="a",instance="n1",peer="2"}', values: '1x40'}
@@ -293,7 +293,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n2"}
             exp_annotations:
               summary: "n2 is 19900 entries behind."
-              runbook: "docs/monitoring/README.md#florinnodebehind"
+              runbook: "docs/monitoring/alerts.md#florinnodebehind"
   - interval: 1m
     input_series:
       - {series: 'florin_commit_index{cluster="a",instance="n1"}', values: '20000x40'}
@@ -316,7 +316,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "The p99 commit latency of a is 0.497 s."
-              runbook: "docs/monitoring/README.md#florinslowcommits"
+              runbook: "docs/monitoring/alerts.md#florinslowcommits"
   - interval: 1m
     input_series:
       - {series: 'florin_commit_latency_seconds_bucket{cluster="a",instance="n1",le="0.2"}', values: '0+100x40'}
@@ -338,7 +338,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The p99 log sync time of n1 is 0.199 s."
-              runbook: "docs/monitoring/README.md#florinslowdisk"
+              runbook: "docs/monitoring/alerts.md#florinslowdisk"
   - interval: 1m
     input_series:
       - {series: 'florin_log_sync_seconds_bucket{cluster="a",instance="n1",le="0.1"}', values: '0+100x40'}
@@ -359,7 +359,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The disk or the main loop of n1 hangs."
-              runbook: "docs/monitoring/README.md#florinslowdisk"
+              runbook: "docs/monitoring/alerts.md#florinslowdisk"
   # A read or a sync has caught the main loop.
   - interval: 5s
     input_series:
@@ -371,7 +371,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The disk or the main loop of n1 hangs."
-              runbook: "docs/monitoring/README.md#florinslowdisk"
+              runbook: "docs/monitoring/alerts.md#florinslowdisk"
   - interval: 5s
     input_series:
       - {series: 'florin_log_sync_age_seconds{cluster="a",instance="n1"}', values: '0 1 0 2 0'}
@@ -390,7 +390,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 is stalled or behind, and refuses writes."
-              runbook: "docs/monitoring/README.md#florinnodestalled"
+              runbook: "docs/monitoring/alerts.md#florinnodestalled"
   - interval: 1m
     input_series:
       - {series: 'florin_behind{cluster="a",instance="n1"}', values: '1x40'}
@@ -402,7 +402,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 is stalled or behind, and refuses writes."
-              runbook: "docs/monitoring/README.md#florinnodestalled"
+              runbook: "docs/monitoring/alerts.md#florinnodestalled"
   # FlorinNoLeader covers this.
   - interval: 1m
     input_series:
@@ -422,7 +422,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 gave up leadership because it was slower than the other nodes."
-              runbook: "docs/monitoring/README.md#florinleaderhandedover"
+              runbook: "docs/monitoring/alerts.md#florinleaderhandedover"
   - interval: 1m
     input_series:
       - {series: 'florin_slow_handovers_total{cluster="a",instance="n1"}', values: '0x5 1x30'}
@@ -440,7 +440,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1", peer: "4"}
             exp_annotations:
               summary: "A round trip from n1 to node 4 takes 500ms."
-              runbook: "docs/monitoring/README.md#florinpeerslow"
+              runbook: "docs/monitoring/alerts.md#florinpeerslow"
   - interval: 1m
     input_series:
       - {series: 'florin_peer_round_trip_seconds{cluster="a",instance="n1",peer="4"}', values: '0.08x40'}
@@ -459,7 +459,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", provider: "demo"}
             exp_annotations:
               summary: "a refuses wins or rollbacks of demo."
-              runbook: "docs/monitoring/README.md#florinproviderunpaid"
+              runbook: "docs/monitoring/alerts.md#florinproviderunpaid"
   # They are the provider's first requests.
   - interval: 1m
     input_series:
@@ -472,7 +472,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", provider: "demo"}
             exp_annotations:
               summary: "a refuses wins or rollbacks of demo."
-              runbook: "docs/monitoring/README.md#florinproviderunpaid"
+              runbook: "docs/monitoring/alerts.md#florinproviderunpaid"
   - interval: 1m
     input_series:
       - {series: 'florin_provider_unpaid_total{cluster="a",instance="n1",provider="demo"}', values: '_x20 20x20'}
@@ -503,7 +503,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", provider: "demo"}
             exp_annotations:
               summary: "a keeps refusing a win or rollback of demo."
-              runbook: "docs/monitoring/README.md#florinproviderunpaid"
+              runbook: "docs/monitoring/alerts.md#florinproviderunpaid"
   # A thousand bets without funds each minute.
   - interval: 1m
     input_series:
@@ -535,7 +535,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", provider: "demo"}
             exp_annotations:
               summary: "Over 5% of the requests of demo fail or time out in a."
-              runbook: "docs/monitoring/README.md#florinproviderfailing"
+              runbook: "docs/monitoring/alerts.md#florinproviderfailing"
   # One short outage.
   - interval: 15s
     input_series:
@@ -555,7 +555,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", provider: "demo"}
             exp_annotations:
               summary: "a refuses requests of demo as overloaded."
-              runbook: "docs/monitoring/README.md#florinprovideroverloaded"
+              runbook: "docs/monitoring/alerts.md#florinprovideroverloaded"
   - interval: 15s
     input_series:
       - {series: 'florin_provider_overloaded_total{cluster="a",instance="n1",provider="demo"}', values: '0x8 50x40'}
@@ -575,7 +575,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", provider: "demo"}
             exp_annotations:
               summary: "The p99 latency of demo in a is above 0.5 s."
-              runbook: "docs/monitoring/README.md#florinproviderslow"
+              runbook: "docs/monitoring/alerts.md#florinproviderslow"
   - interval: 1m
     input_series:
       - {series: 'florin_provider_request_seconds_bucket{cluster="a",instance="n1",provider="demo",le="0.5"}', values: '0+999x40'}
@@ -596,7 +596,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The main loop of n1 was blocked for over a second in five minutes."
-              runbook: "docs/monitoring/README.md#florinloopblocked"
+              runbook: "docs/monitoring/alerts.md#florinloopblocked"
       - eval_time: 20m
         alertname: FlorinLoopBlocked
         exp_alerts: []
@@ -610,7 +610,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 is overloaded and rejects requests."
-              runbook: "docs/monitoring/README.md#florinoverloaded"
+              runbook: "docs/monitoring/alerts.md#florinoverloaded"
   - interval: 1m
     input_series:
       - {series: 'florin_overloaded_total{cluster="a",instance="n1"}', values: '7x40'}
@@ -628,7 +628,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a returns 504 (outcome unknown); clients must retry."
-              runbook: "docs/monitoring/README.md#florinoutcomesunknown"
+              runbook: "docs/monitoring/alerts.md#florinoutcomesunknown"
   - interval: 1m
     input_series:
       - {series: 'florin_http_requests_total{cluster="a",instance="n1",status="200"}', values: '0+60x40'}
@@ -646,7 +646,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a returned an internal error (500)."
-              runbook: "docs/monitoring/README.md#florininternalerrors"
+              runbook: "docs/monitoring/alerts.md#florininternalerrors"
   - interval: 1m
     input_series:
       - {series: 'florin_http_requests_total{cluster="a",instance="n1",status="503"}', values: '0 0 1x40'}
@@ -664,7 +664,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 holds 5e+08 bytes in its memtable; checkpoints are falling behind."
-              runbook: "docs/monitoring/README.md#florincheckpointlate"
+              runbook: "docs/monitoring/alerts.md#florincheckpointlate"
   - interval: 1m
     input_series:
       - {series: 'florin_changes_bytes{cluster="a",instance="n1"}', values: '100000000x40'}
@@ -683,7 +683,7 @@ tests:
           - exp_labels: {severity: "warn", job: "florin", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 uses over 80% of its file descriptor limit."
-              runbook: "docs/monitoring/README.md#florinfilesnearlimit"
+              runbook: "docs/monitoring/alerts.md#florinfilesnearlimit"
   - interval: 1m
     input_series:
       - {series: 'process_open_fds{job="florin",cluster="a",instance="n1"}', values: '20x40'}
@@ -702,7 +702,7 @@ tests:
           - exp_labels: {severity: "page", job: "florin", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 restarted more than twice in 15 minutes."
-              runbook: "docs/monitoring/README.md#florinrestarting"
+              runbook: "docs/monitoring/alerts.md#florinrestarting"
   - interval: 1m
     input_series:
       - {series: 'process_start_time_seconds{job="florin",cluster="a",instance="n1"}', values: '1x40'}
@@ -721,7 +721,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "a has run two versions for an hour: an upgrade is incomplete."
-              runbook: "docs/monitoring/README.md#florinversionsdiffer"
+              runbook: "docs/monitoring/alerts.md#florinversionsdiffer"
   - interval: 1m
     input_series:
       - {series: 'florin_build_info{cluster="a",instance="n1",version="1"}', values: '1x90'}
@@ -744,7 +744,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a rejects writes: too many nodes have reached store_map_bytes or disk_reserve."
-              runbook: "docs/monitoring/README.md#florinwritesrefused"
+              runbook: "docs/monitoring/alerts.md#florinwritesrefused"
   - interval: 1m
     input_series:
       - {series: 'florin_disk_free_bytes{cluster="a",instance="n1"}', values: '9000x5 1000x10'}
@@ -759,7 +759,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 has 1000 bytes of disk left."
-              runbook: "docs/monitoring/README.md#florindisknearlyfull"
+              runbook: "docs/monitoring/alerts.md#florindisknearlyfull"
   - interval: 1m
     input_series:
       - {series: 'florin_disk_free_bytes{cluster="a",instance="n1"}', values: '9000x70 5100x70'}
@@ -776,7 +776,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 has no room for a snapshot beside its store."
-              runbook: "docs/monitoring/README.md#florinnoroomforsnapshot"
+              runbook: "docs/monitoring/alerts.md#florinnoroomforsnapshot"
   - interval: 1m
     input_series:
       - {series: 'florin_store_full{cluster="a",instance="n1"}', values: '0x5 1x10'}
@@ -790,7 +790,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The store of n1 has reached store_map_bytes."
-              runbook: "docs/monitoring/README.md#florinstorefull"
+              runbook: "docs/monitoring/alerts.md#florinstorefull"
   - interval: 1m
     input_series:
       - {series: 'florin_store_damaged{cluster="a",instance="n1"}', values: '0x5 1x100'}
@@ -806,7 +806,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The scrub found damage in the store of n1."
-              runbook: "docs/monitoring/README.md#florinstoredamaged"
+              runbook: "docs/monitoring/alerts.md#florinstoredamaged"
       - eval_time: 30m
         alertname: FlorinScrubLate
         exp_alerts: []
@@ -816,7 +816,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n2"}
             exp_annotations:
               summary: "The scrub of n2 has not ended within twice scrub_interval."
-              runbook: "docs/monitoring/README.md#florinscrublate"
+              runbook: "docs/monitoring/alerts.md#florinscrublate"
   - interval: 1m
     input_series:
       - {series: 'florin_id_filter_full{cluster="a",instance="n1"}', values: '0 1'}
@@ -831,7 +831,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 has no memory for a larger filter of ids."
-              runbook: "docs/monitoring/README.md#florinmemoryshort"
+              runbook: "docs/monitoring/alerts.md#florinmemoryshort"
   - interval: 1m
     input_series:
       - {series: 'florin_books_unverified{cluster="a",instance="n1"}', values: '1x20'}
@@ -846,7 +846,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The books of n1 are not verified yet."
-              runbook: "docs/monitoring/README.md#florinbooksunverified"
+              runbook: "docs/monitoring/alerts.md#florinbooksunverified"
       - eval_time: 10m
         alertname: FlorinBooksUnverified
         exp_alerts: []
@@ -856,7 +856,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The books of n1 do not verify."
-              runbook: "docs/monitoring/README.md#florinbookswrong"
+              runbook: "docs/monitoring/alerts.md#florinbookswrong"
   - interval: 1m
     input_series:
       - {series: 'florin_store_bytes{cluster="a",instance="n1"}', values: '700x5 800x10'}
@@ -871,7 +871,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The store of n1 is above 75% of store_map_bytes."
-              runbook: "docs/monitoring/README.md#florinstorenearlyfull"
+              runbook: "docs/monitoring/alerts.md#florinstorenearlyfull"
   - interval: 1m
     input_series:
       - {series: 'florin_http_requests_total{cluster="a",instance="n1",status="401"}', values: '0+600x40'}
@@ -882,7 +882,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "Many requests to a fail authentication."
-              runbook: "docs/monitoring/README.md#florincredentialsrefused"
+              runbook: "docs/monitoring/alerts.md#florincredentialsrefused"
   - interval: 1m
     input_series:
       - {series: 'florin_http_requests_total{cluster="a",instance="n1",status="401"}', values: '0+6x40'}
@@ -904,7 +904,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "A certificate of n1 expires in less than 14 days."
-              runbook: "docs/monitoring/README.md#florincertificateends"
+              runbook: "docs/monitoring/alerts.md#florincertificateends"
   - interval: 1m
     input_series:
       - {series: 'florin_https_certificate_end_seconds{cluster="a",instance="n1"}', values: '9000000x40'}
@@ -917,7 +917,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "A certificate of n1 expires in less than 14 days."
-              runbook: "docs/monitoring/README.md#florincertificateends"
+              runbook: "docs/monitoring/alerts.md#florincertificateends"
   - interval: 1m
     input_series:
       - {series: 'florin_cluster_phase{cluster="a",instance="n1"}', values: '1x10 2x10 0x5'}
@@ -928,7 +928,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 has not been opened since a restore."
-              runbook: "docs/monitoring/README.md#florinnotopen"
+              runbook: "docs/monitoring/alerts.md#florinnotopen"
       - eval_time: 25m
         alertname: FlorinNotOpen
         exp_alerts: []
@@ -945,7 +945,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "The clock of n1 stepped forward; ledger time is not following it."
-              runbook: "docs/monitoring/README.md#florinclockstep"
+              runbook: "docs/monitoring/alerts.md#florinclockstep"
   - interval: 1m
     input_series:
       - {series: 'florin_clock_skew_seconds{cluster="a",instance="n1"}', values: '2x5 2592000x10'}
@@ -959,7 +959,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "Ledger time and the clock of n1 differ by over a minute."
-              runbook: "docs/monitoring/README.md#florinclockskew"
+              runbook: "docs/monitoring/alerts.md#florinclockskew"
   - interval: 1m
     input_series:
       - {series: 'florin_reports_failing{cluster="a",instance="n1"}', values: '0x5 1x10'}
@@ -974,7 +974,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 cannot serve reports."
-              runbook: "docs/monitoring/README.md#florinreportsfailing"
+              runbook: "docs/monitoring/alerts.md#florinreportsfailing"
   # The archiver moves from n1 to n2, and later dies together with n2.
   - interval: 1m
     input_series:
@@ -991,7 +991,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "The archive of a is 10m 0s behind."
-              runbook: "docs/monitoring/README.md#florinarchivelagging"
+              runbook: "docs/monitoring/alerts.md#florinarchivelagging"
   # A publisher that stops after ten minutes.
   - interval: 1m
     input_series:
@@ -1006,7 +1006,7 @@ tests:
           - exp_labels: {severity: "page", publisher: "crm", shard: "home"}
             exp_annotations:
               summary: "The publisher crm is 10m 0s behind on shard home."
-              runbook: "docs/monitoring/README.md#florinpublisherlagging"
+              runbook: "docs/monitoring/alerts.md#florinpublisherlagging"
   # A cluster that was never archived.
   - interval: 1m
     input_series:
@@ -1031,7 +1031,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "a has been neither backed up nor archived for over a day."
-              runbook: "docs/monitoring/README.md#florinnorecentbackup"
+              runbook: "docs/monitoring/alerts.md#florinnorecentbackup"
   # A current archive needs no daily backup.
   - interval: 5m
     input_series:
@@ -1064,7 +1064,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a still runs, although another cluster has replaced it."
-              runbook: "docs/monitoring/README.md#florinshardreplaced"
+              runbook: "docs/monitoring/alerts.md#florinshardreplaced"
       - eval_time: 5m
         alertname: FlorinShardDown
         exp_alerts: []
@@ -1074,15 +1074,15 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", remote_shard: "s2", cause: "unreachable"}
             exp_annotations:
               summary: "Nodes of a cannot use shard s2: unreachable."
-              runbook: "docs/monitoring/README.md#florinsharddown"
+              runbook: "docs/monitoring/alerts.md#florinsharddown"
           - exp_labels: {severity: "page", cluster: "a", remote_shard: "s3", cause: "secret_box"}
             exp_annotations:
               summary: "Nodes of a cannot use shard s3: secret_box."
-              runbook: "docs/monitoring/README.md#florinsharddown"
+              runbook: "docs/monitoring/alerts.md#florinsharddown"
           - exp_labels: {severity: "page", cluster: "a", remote_shard: "s4", cause: "clock_skew"}
             exp_annotations:
               summary: "Nodes of a cannot use shard s4: clock_skew."
-              runbook: "docs/monitoring/README.md#florinsharddown"
+              runbook: "docs/monitoring/alerts.md#florinsharddown"
       - eval_time: 16m
         alertname: FlorinShardDown
         exp_alerts: []
@@ -1095,14 +1095,14 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", remote_shard: "s5", cause: "unreachable"}
             exp_annotations:
               summary: "An endpoint of shard s5 fails for a: unreachable."
-              runbook: "docs/monitoring/README.md#florinshardendpointfailing"
+              runbook: "docs/monitoring/alerts.md#florinshardendpointfailing"
       - eval_time: 7m
         alertname: FlorinSecretsUndecryptable
         exp_alerts:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 cannot decrypt stored secrets; signed and dialect requests fail."
-              runbook: "docs/monitoring/README.md#florinsecretsundecryptable"
+              runbook: "docs/monitoring/alerts.md#florinsecretsundecryptable"
       - eval_time: 16m
         alertname: FlorinSecretsUndecryptable
         exp_alerts: []
@@ -1121,7 +1121,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "A gateway's event has waited for over 15 minutes in a."
-              runbook: "docs/monitoring/README.md#florinkepteventwaiting"
+              runbook: "docs/monitoring/alerts.md#florinkepteventwaiting"
   # Most launches of provider p fail, and a few of q.
   - interval: 1m
     input_series:
@@ -1139,7 +1139,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a", provider: "p", call: "launch"}
             exp_annotations:
               summary: "Most launch calls to p fail."
-              runbook: "docs/monitoring/README.md#florinprovidercallsfailing"
+              runbook: "docs/monitoring/alerts.md#florinprovidercallsfailing"
   # Uploads have never worked in cluster a, and do in b.
   - interval: 5m
     input_series:
@@ -1157,7 +1157,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "An archiver reads from a, but has stored no restorable point."
-              runbook: "docs/monitoring/README.md#florinarchiveempty"
+              runbook: "docs/monitoring/alerts.md#florinarchiveempty"
   # A route's first 500, and the first after a restart.
   - interval: 1m
     input_series:
@@ -1174,7 +1174,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a returned an internal error (500)."
-              runbook: "docs/monitoring/README.md#florininternalerrors"
+              runbook: "docs/monitoring/alerts.md#florininternalerrors"
       - eval_time: 15m
         alertname: FlorinInternalErrors
         exp_alerts: []
@@ -1184,7 +1184,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a returned an internal error (500)."
-              runbook: "docs/monitoring/README.md#florininternalerrors"
+              runbook: "docs/monitoring/alerts.md#florininternalerrors"
   # A new Prometheus finds an old 500.
   - interval: 1m
     input_series:
@@ -1210,7 +1210,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a returned an internal error (500)."
-              runbook: "docs/monitoring/README.md#florininternalerrors"
+              runbook: "docs/monitoring/alerts.md#florininternalerrors"
   # The first 504s come all at once.
   - interval: 1m
     input_series:
@@ -1223,7 +1223,7 @@ tests:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
               summary: "a returns 504 (outcome unknown); clients must retry."
-              runbook: "docs/monitoring/README.md#florinoutcomesunknown"
+              runbook: "docs/monitoring/alerts.md#florinoutcomesunknown"
   # A sign-on fails, and one succeeds eight minutes later.
   - interval: 1m
     input_series:
@@ -1236,7 +1236,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "Staff cannot sign on to a, because the identity provider fails."
-              runbook: "docs/monitoring/README.md#florinsignonfailing"
+              runbook: "docs/monitoring/alerts.md#florinsignonfailing"
       - eval_time: 10m
         alertname: FlorinSignOnFailing
         exp_alerts: []
@@ -1265,7 +1265,7 @@ tests:
           - exp_labels: {severity: "warn", export: "dwh", shard: "home"}
             exp_annotations:
               summary: "The export dwh is over five minutes behind on shard home."
-              runbook: "docs/monitoring/README.md#florinexportlagging"
+              runbook: "docs/monitoring/alerts.md#florinexportlagging"
   # One of two members is scraped, and one of two shards.
   - interval: 1m
     input_series:
@@ -1282,11 +1282,11 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "Prometheus has no target for a node of a."
-              runbook: "docs/monitoring/README.md#florinunwatched"
+              runbook: "docs/monitoring/alerts.md#florinunwatched"
           - exp_labels: {severity: "warn", remote_shard: "s2"}
             exp_annotations:
               summary: "Prometheus has no target for shard s2."
-              runbook: "docs/monitoring/README.md#florinunwatched"
+              runbook: "docs/monitoring/alerts.md#florinunwatched"
   # The reports of n1 stand still, and those of n2 trail by a minute.
   - interval: 1m
     input_series:
@@ -1304,7 +1304,7 @@ tests:
           - exp_labels: {severity: "warn", instance: "n1"}
             exp_annotations:
               summary: "The reports of n1 are over five minutes behind the ledger."
-              runbook: "docs/monitoring/README.md#florinreportslagging"
+              runbook: "docs/monitoring/alerts.md#florinreportslagging"
   # From minute 20, the players of p1 are refused, and those of p3 for four minutes. p4 has never booked.
   - interval: 1m
     input_series:
@@ -1323,11 +1323,11 @@ tests:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "Transactions of many players of the provider p1 are refused or rolled back."
-              runbook: "docs/monitoring/README.md#florinprincipalrefused"
+              runbook: "docs/monitoring/alerts.md#florinprincipalrefused"
           - exp_labels: {severity: "warn", role: "provider", principal: "p4"}
             exp_annotations:
               summary: "Requests in the name of the provider p4 keep failing."
-              runbook: "docs/monitoring/README.md#florinprincipalrefused"
+              runbook: "docs/monitoring/alerts.md#florinprincipalrefused"
   # Two deployments have a provider p1 and a provider p2. Only a's p1 stops, in minute 20.
   - interval: 1m
     input_series:
@@ -1348,7 +1348,7 @@ tests:
           - exp_labels: {severity: "page", deployment: "a", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "The provider p1 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
   # Two providers of 600 bets in five minutes stop together.
   - interval: 1m
     input_series:
@@ -1363,7 +1363,7 @@ tests:
           - exp_labels: {severity: "page", role: "provider"}
             exp_annotations:
               summary: "All providers have stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
   # An operator disables the only provider.
   - interval: 1m
     input_series:
@@ -1381,7 +1381,7 @@ tests:
           - exp_labels: {severity: "warn", role: "provider", principal: "p1", flow: "bet"}
             exp_annotations:
               summary: "The provider p1 has stopped booking: bet."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
   # A node that counts no bookings has taken over the traffic.
   - interval: 1m
     input_series:

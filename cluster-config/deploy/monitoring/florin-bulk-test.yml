@@ -1,5 +1,5 @@
 # As florin-alerts-test.yml, for bulk jobs and for a service key's allowance.
-# promtool test rules cluster-config/deploy/monitoring/florin-bulk-test.yml
+# tests/cluster/rules.sh cluster-config/deploy/monitoring/florin-bulk-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 2m
 group_eval_order: [florin, florin-history, florin-business]
@@ -21,14 +21,14 @@ tests:
           - exp_labels: {severity: "warn", cluster: "c", status: "running"}
             exp_annotations:
               summary: "A running bulk job in c began over 15 minutes ago, and has not finished."
-              runbook: "docs/monitoring/README.md#florinbulkjobunfinished"
+              runbook: "docs/monitoring/alerts.md#florinbulkjobunfinished"
       - eval_time: 24m
         alertname: FlorinBulkJobUnfinished
         exp_alerts:
           - exp_labels: {severity: "warn", cluster: "c", status: "stopped"}
             exp_annotations:
               summary: "A stopped bulk job in c began over 15 minutes ago, and has not finished."
-              runbook: "docs/monitoring/README.md#florinbulkjobunfinished"
+              runbook: "docs/monitoring/alerts.md#florinbulkjobunfinished"
       - eval_time: 30m
         alertname: FlorinBulkJobUnfinished
         exp_alerts: []
@@ -44,7 +44,7 @@ tests:
           - exp_labels: {severity: "warn", principal: "crm"}
             exp_annotations:
               summary: "A request of the service crm was refused, because it exceeded the key's allowance."
-              runbook: "docs/monitoring/README.md#florinallowanceexceeded"
+              runbook: "docs/monitoring/alerts.md#florinallowanceexceeded"
       - eval_time: 64m
         alertname: FlorinAllowanceExceeded
         exp_alerts: *crm

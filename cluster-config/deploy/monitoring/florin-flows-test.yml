@@ -1,5 +1,5 @@
 # As florin-alerts-test.yml, for the rules that follow a flow of bookings over hours.
-# promtool test rules cluster-config/deploy/monitoring/florin-flows-test.yml
+# tests/cluster/rules.sh cluster-config/deploy/monitoring/florin-flows-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 2m
 group_eval_order: [florin, florin-history, florin-business]
@@ -50,7 +50,7 @@ tests:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "The provider p1 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
       - eval_time: 4h10m
         alertname: FlorinPrincipalStopped
         exp_alerts: []
@@ -68,7 +68,7 @@ tests:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "The provider p1 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
       - eval_time: 166m
         alertname: FlorinPrincipalStopped
         exp_alerts: []
@@ -88,14 +88,14 @@ tests:
           - exp_labels: {severity: "warn", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "Requests in the name of the provider p1 keep failing."
-              runbook: "docs/monitoring/README.md#florinprincipalrefused"
+              runbook: "docs/monitoring/alerts.md#florinprincipalrefused"
       - eval_time: 86m
         alertname: FlorinPrincipalStopped
         exp_alerts:
           - exp_labels: {severity: "warn", role: "provider", principal: "p1", flow: "bet"}
             exp_annotations:
               summary: "The provider p1 has stopped booking: bet."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
   # No node is scraped for ten minutes, when a provider has been stopped for two hours.
   - interval: 1m
     input_series:
@@ -109,8 +109,8 @@ tests:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "The provider p1 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
           - exp_labels: {severity: "page", role: "provider"}
             exp_annotations:
               summary: "All providers have stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"

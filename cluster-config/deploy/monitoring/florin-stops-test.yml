@@ -1,5 +1,5 @@
 # As florin-alerts-test.yml, for a losing provider and for staff's stops.
-# promtool test rules cluster-config/deploy/monitoring/florin-stops-test.yml
+# tests/cluster/rules.sh cluster-config/deploy/monitoring/florin-stops-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 2m
 group_eval_order: [florin, florin-history, florin-business]
@@ -18,12 +18,12 @@ tests:
             exp_annotations:
               summary: "acme pays far more EUR than usual in c, most of it in the game Joe's; id."
               command: florinctl stop bets,wins --provider acme --game 'Joe'\''s; id' --reason 'Pays too much'
-              runbook: "docs/monitoring/README.md#florinproviderlosing"
+              runbook: "docs/monitoring/alerts.md#florinproviderlosing"
           - exp_labels: {severity: "page", cluster: "c", provider: "zenith", currency: "BTC"}
             exp_annotations:
               summary: "zenith pays far more BTC than usual in c."
               command: florinctl stop bets,wins --provider zenith --reason 'Pays too much'
-              runbook: "docs/monitoring/README.md#florinproviderlosing"
+              runbook: "docs/monitoring/alerts.md#florinproviderlosing"
       - eval_time: 6m
         alertname: FlorinProviderLosing
         exp_alerts: []
@@ -40,11 +40,11 @@ tests:
           - exp_labels: {severity: "warn", what: "bets", principal: "acme", game: "book"}
             exp_annotations:
               summary: "Staff have stopped the bets of acme in the game book."
-              runbook: "docs/monitoring/README.md#florinstopactive"
+              runbook: "docs/monitoring/alerts.md#florinstopactive"
           - exp_labels: {severity: "warn", what: "payouts"}
             exp_annotations:
               summary: "Staff have stopped all payouts."
-              runbook: "docs/monitoring/README.md#florinstopactive"
+              runbook: "docs/monitoring/alerts.md#florinstopactive"
       - eval_time: 4m
         alertname: FlorinStopActive
         exp_alerts: []
@@ -74,11 +74,11 @@ tests:
           - exp_labels: {severity: "page", role: "provider", principal: "p4"}
             exp_annotations:
               summary: "The provider p4 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
           - exp_labels: {severity: "page", role: "gateway", principal: "g1"}
             exp_annotations:
               summary: "The gateway g1 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
   # Staff stop all bets for half an hour. The provider does not come back when they lift the stop.
   - interval: 1m
     input_series:
@@ -96,8 +96,8 @@ tests:
           - exp_labels: {severity: "page", role: "provider", principal: "p1"}
             exp_annotations:
               summary: "The provider p1 has stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
           - exp_labels: {severity: "page", role: "provider"}
             exp_annotations:
               summary: "All providers have stopped booking."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"

@@ -1,5 +1,5 @@
 # As florin-alerts-test.yml, for the rules that need days of figures, and so a longer interval.
-# promtool test rules cluster-config/deploy/monitoring/florin-trends-test.yml
+# tests/cluster/rules.sh cluster-config/deploy/monitoring/florin-trends-test.yml
 rule_files: [florin-alerts.yml]
 evaluation_interval: 30m
 group_eval_order: [florin, florin-history, florin-business]
@@ -29,11 +29,11 @@ tests:
           - exp_labels: {severity: "page", cluster: "a", instance: "n1"}
             exp_annotations:
               summary: "n1 will fill its disk in 2d 6h 0m 0s."
-              runbook: "docs/monitoring/README.md#florindiskfillssoon"
+              runbook: "docs/monitoring/alerts.md#florindiskfillssoon"
           - exp_labels: {severity: "warn", cluster: "a", instance: "n2"}
             exp_annotations:
               summary: "n2 will fill its disk in 20d 2h 0m 0s."
-              runbook: "docs/monitoring/README.md#florindiskfillssoon"
+              runbook: "docs/monitoring/alerts.md#florindiskfillssoon"
   # A win is held from the first hour on.
   - interval: 5m
     input_series:
@@ -49,7 +49,7 @@ tests:
           - exp_labels: {severity: "warn", cluster: "a"}
             exp_annotations:
               summary: "a has held a win for over a day."
-              runbook: "docs/monitoring/README.md#florinwinsheld"
+              runbook: "docs/monitoring/alerts.md#florinwinsheld"
   # A gateway with 29 payments a day rests on the second day, when little is known of it, and after the eighth.
   - interval: 1m
     input_series:
@@ -68,4 +68,4 @@ tests:
           - exp_labels: {severity: "warn", role: "gateway", principal: "g1", flow: "deposit"}
             exp_annotations:
               summary: "The gateway g1 has stopped booking: deposit."
-              runbook: "docs/monitoring/README.md#florinprincipalstopped"
+              runbook: "docs/monitoring/alerts.md#florinprincipalstopped"
