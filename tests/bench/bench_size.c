@@ -55,7 +55,7 @@ static double wait_for_filters(struct cluster *c)
         char url[URL_MAX];
 
         cluster_url(c, i, url, "/metrics");
-        while (http_call(&http, "GET", url, NULL, NULL, NULL) != 200 ||
+        while (http_call(&http, "GET", url, c->operator_key, NULL, NULL) != 200 ||
                strstr(http.body, "\nflorin_reading_ids 0\n") == NULL) {
             if (test_now_us() - began_us > FILTERS_LIMIT_S * UINT64_C(1000000)) {
                 cluster_die(c, "node %d does not read all ids", i + 1);

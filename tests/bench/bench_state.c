@@ -124,7 +124,7 @@ static void wait_reports(struct bench *b, long seq)
 
     for (int i = 0; i < NEW;) {
         cluster_url(&b->cluster, i, url, "/metrics");
-        if (http_call(&b->http, "GET", url, NULL, NULL, NULL) != 200 ||
+        if (http_call(&b->http, "GET", url, b->cluster.operator_key, NULL, NULL) != 200 ||
             seconds_since(began) > LIMIT_S) {
             cluster_die(&b->cluster, "node %d did not rebuild its reports", i + 1);
         }

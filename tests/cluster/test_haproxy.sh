@@ -116,7 +116,8 @@ openssl s_client -connect "127.0.0.1:$(api_port 1)" -tls1_2 </dev/null >/dev/nul
 
 export FLORIN_CA=$dir/pki/ca.crt
 expect "metrics at the cluster's address" 403 "$(https 2 "$(api_port 1)" /metrics)"
-expect "metrics at the node's address" 200 "$(https 2 "$(node_port 1)" /metrics)"
+expect "metrics without a key" 401 "$(https 2 "$(node_port 1)" /metrics)"
+expect "metrics at the node's address" 200 "$(https 2 "$(node_port 1)" /metrics -H "$(bearer "$FLORIN_OPERATOR_KEY")")"
 expect "the proxy's own metrics" 200 "$(https 2 "$(node_port 1)" /haproxy-metrics)"
 for name in $(grep -ohE '\bhaproxy_[a-z_]+' cluster-config/deploy/monitoring/florin-alerts.yml | sort -u); do
     grep -q "^$name[{ ]" "$answer" || fail "an alert needs $name, which HAProxy lacks"
@@ -357,7 +358,7 @@ expect "each bet once" $((4 * per_client)) "$found"
 
 # --- a 503 is not repeated at the same node ----------------------------------------------------
 
-metrics_of_1() { curl -fsS --noproxy '*' "http://127.0.0.1:$(florind_port 1)/metrics"; }
+metrics_of_1() { curl -fsS --noproxy '*' --oauth2-bearer "$FLORIN_OPERATOR_KEY" "http://127.0.0.1:$(florind_port 1)/metrics"; }
 refusals() {
     metrics_of_1 | awk '/^florin_http_requests_total.*"\/v1\/bets".*"503"/ { n = $2 } END { print n + 0 }'
 }

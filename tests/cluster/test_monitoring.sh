@@ -20,7 +20,7 @@ for n in 1 2 3; do # the leader has some that the others have not
         -H "Authorization: Bearer $FLORIN_PLATFORM_KEY" >/dev/null
     curl -fsS --noproxy '*' "$(endpoint $n)/v1/whoami" \
         -H "Authorization: Bearer $FLORIN_PROVIDER_KEY" >/dev/null
-    curl -fsS --noproxy '*' "$(endpoint $n)/metrics"
+    curl -fsS --noproxy '*' --oauth2-bearer "$FLORIN_OPERATOR_KEY" "$(endpoint $n)/metrics"
 done >"$metrics"
 # The demo has no approvals, so the publisher sends nothing.
 (umask 077 && echo "whsec_$(head -c 32 /dev/urandom | base64)" >"$FLORIN_RUN/hook.secret")
@@ -44,7 +44,7 @@ for alert in $(sed -n 's/.*- alert: //p' cluster-config/deploy/monitoring/florin
 done
 
 if command -v promtool >/dev/null; then
-    curl -fsS --noproxy '*' "$(endpoint 1)/metrics" | promtool check metrics || fail "promtool check metrics"
+    curl -fsS --noproxy '*' --oauth2-bearer "$FLORIN_OPERATOR_KEY" "$(endpoint 1)/metrics" | promtool check metrics || fail "promtool check metrics"
     promtool check metrics <"$FLORIN_RUN/hook/publish.prom" || fail "promtool check metrics of the publisher"
     promtool check metrics <"$FLORIN_RUN/warehouse.prom" || fail "promtool check metrics of the exporter"
     promtool check rules cluster-config/deploy/monitoring/florin-alerts.yml >/dev/null

@@ -23,7 +23,7 @@ static uint64_t metric(struct cluster *c, const char *name)
 
     http_init(&http);
     cluster_url(c, 0, url, "/metrics");
-    if (http_call(&http, "GET", url, NULL, NULL, NULL) != 200) {
+    if (http_call(&http, "GET", url, c->operator_key, NULL, NULL) != 200) {
         cluster_die(c, "no metrics during overload"); /* a crowd of bets is no reason */
     }
     line = strstr(http.body, name);

@@ -45,7 +45,7 @@ wait_for "the new certificate is read" said 1 'certificates were read again'
 said 1 'expires soon' && fail "a certificate for a year ends soon"
 "$florinctl" pki renew "$pki" node-1 --days 20 >/dev/null
 wait_for "a warning of the certificate's end" said 1 'expires soon.*days_left=[12][09] .*florinctl pki renew DIR node-1'
-ends=$(curl -fsS --noproxy '*' "$(endpoint 1)/metrics" | sed -n 's/^florin_peer_certificate_end_seconds //p')
+ends=$(curl -fsS --noproxy '*' --oauth2-bearer "$FLORIN_OPERATOR_KEY" "$(endpoint 1)/metrics" | sed -n 's/^florin_peer_certificate_end_seconds //p')
 expect "florin_peer_certificate_end_seconds" "$(date -d "$(openssl x509 -in "$pki/node-1.crt" -noout -enddate | cut -d= -f2)" +%s)" "$ends"
 
 cp "$pki/node-1.crt" "$pki/kept.crt"

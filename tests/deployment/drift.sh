@@ -32,8 +32,12 @@ move_to_this_version() {
     must_say 'Add --recipient to ARCHIVE_OPTIONS'
     [ "$(versions)" = "$FROM" ] || fail "the refused upgrade has left $(versions)"
     on 10.5.0.3 'mv /etc/florin/kept.env /etc/florin/archive.env'
+    ! playbook upgrade || fail "upgrade went on although Prometheus has no key"
+    must_say 'Give Prometheus its key'
+    [ "$(versions)" = "$FROM" ] || fail "the stopped upgrade has left $(versions)"
+    prometheus_sees 3
     play upgrade
-    prometheus_sees 3 # with the prometheus.yml of the previous release
+    prometheus_sees 3
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
     node_pids >"$work/pids"
     play install

@@ -32,7 +32,7 @@ upgrade_workstation() {
 upgrade_hosts() {
     local host version
     version=$(dpkg-deb -f "$home/florin.deb" Version)
-    play upgrade
+    play_upgrade
     play install
     [ "$(versions)" = "$version" ] || fail "the members run $(versions)"
     for host in $(all_hosts); do

@@ -61,6 +61,13 @@ play() {
     playbook "$@" || { tail -n 40 "$work/last.log" >&2 && fail "the playbook $1 failed"; }
 }
 
+# On a site of the previous release, the first run only gives Prometheus its key.
+play_upgrade() {
+    ! playbook upgrade || return 0
+    grep -q 'Give Prometheus its key' "$work/last.log" || { tail -n 40 "$work/last.log" >&2 && fail "the playbook upgrade failed"; }
+    play upgrade
+}
+
 # Each running host's files, packages and processes, and the workstation's secrets.
 # A node with an empty disk is started again and again, but is never active.
 fingerprint() { # HOST...
@@ -126,6 +133,7 @@ doctor_is_content() {
 start_prometheus() {
     operator "promtool check config secrets/prometheus.yml" >/dev/null
     on "$WORKSTATION" "install -m 644 -t /etc/prometheus /home/admin/$site/secrets/{prometheus.yml,ca.crt,florin-alerts.yml}
+        key=/home/admin/$site/secrets/prometheus.key; [ ! -e \$key ] || install -o prometheus -m 600 \$key /etc/prometheus
         rm -rf /var/lib/prometheus/metrics2/*; systemctl restart prometheus"
     [ ! -e "$home/$site/secrets/blackbox.yml" ] || on "$WORKSTATION" \
         "install -m 644 /home/admin/$site/secrets/blackbox.yml /etc/prometheus; systemctl restart prometheus-blackbox-exporter"

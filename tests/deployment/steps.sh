@@ -183,7 +183,7 @@ step_adopt() {
 step_upgrade() {
     local level='florinctl --json cluster status | jq ".[0].feature_level"' before
     before=$(operator "$level")
-    play upgrade
+    play_upgrade
     [ "$(versions)" = "$(dpkg-deb -f "$home/florin.deb" Version)" ] || fail "the members run $(versions)"
     [ "$(operator "$level")" = "$before" ] || fail "the playbook raised the feature level"
     operator 'florinctl cluster upgrade --yes' >/dev/null

@@ -59,7 +59,7 @@ function fields(heading, schema, linked) {
 }
 
 function callers({ method, operationId, 'x-florin-roles': roles, 'x-florin-scopes': stated }) {
-  if (operationId === 'getMetrics') return 'Needs a key beyond loopback.';
+  if (operationId === 'getMetrics') return 'Needs a key.';
   if (roles.length === 0) return 'An API key is not required.';
   const scopes = stated ?? (method === 'GET' && roles.includes('platform') ? ['read'] : []);
   return `Roles: ${roles.join(', ')}.${scopes.length > 0 ? ` Scopes: ${list(scopes)}.` : ''}`;

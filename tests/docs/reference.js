@@ -115,7 +115,7 @@ async function scrape() {
       const leader = await cluster.leader();
       await leader.request('provider', 'GET', '/v1/players/nobody/balances');
       await leader.request('auditor', 'GET', '/v1/reports/ggr'); // the node judges when it commits its reports
-      const { text } = await leader.request(null, 'GET', '/metrics');
+      const { text } = await leader.request('operator', 'GET', '/metrics');
       const wanted = [/^florin_leader 1/m, /provider="demo"/, /principal="bank"/, /remote_shard="s2"/, /what="payouts"/, /game="book"/];
       return wanted.every((pattern) => pattern.test(text)) && text + published + exported;
     });

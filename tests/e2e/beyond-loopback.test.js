@@ -52,12 +52,10 @@ async function scrape(origin, key, headers = {}) {
 
 const newKey = async (...args) => JSON.parse(await cluster.ctlOk('--json', 'key', 'add', ...args)).credential;
 
-test('/metrics needs a key, unless the peer is loopback on http_listen', async () => {
+test('/metrics needs a key, also on loopback, where a proxy calls', async () => {
   const scraper = await newKey('prometheus', 'platform', '--service', '--scopes', 'none');
   const clerk = await newKey('clerk', 'platform', '--scopes', 'players');
-  assert.equal((await scrape(node.url)).status, 200);
-  assert.equal((await scrape(node.url, null, { 'x-forwarded-for': AWAY })).status, 200, 'a proxy has its own rule');
-  for (const origin of [`http://${AWAY}:${node.port}`, `https://${AWAY}:${tlsPort}`, `https://127.0.0.1:${tlsPort}`]) {
+  for (const origin of [node.url, `http://${AWAY}:${node.port}`, `https://${AWAY}:${tlsPort}`, `https://127.0.0.1:${tlsPort}`]) {
     const { status, body } = await scrape(origin, null, { 'x-forwarded-for': '127.0.0.1' });
     assert.equal(status, 401, origin);
     assert.match(body, /key add prometheus platform --service --scopes none/);
@@ -65,6 +63,13 @@ test('/metrics needs a key, unless the peer is loopback on http_listen', async (
     assert.deepEqual(await Promise.all(keys.map(async (key) => (await scrape(origin, key)).status)), [200, 200, 403, 403], origin);
   }
   assert.equal((await node.request(scraper, 'GET', '/v1/players')).status, 403);
+});
+
+test('only an authenticated request learns the number of transactions', async () => {
+  const applied = async (...request) => (await node.request(...request)).headers['florin-applied'];
+  for (const path of ['/readyz', '/healthz', '/v1/players', '/nowhere', '/console/']) assert.equal(await applied(null, 'GET', path), undefined, path);
+  assert.equal(await applied('root.wrong', 'GET', '/v1/players'), undefined);
+  assert.match(await applied('auditor', 'GET', '/v1/players'), /^\d+$/);
 });
 
 test('an endpoint without a scheme is HTTPS, except on loopback', async () => {

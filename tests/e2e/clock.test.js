@@ -38,7 +38,7 @@ async function setUp(t, options) {
 }
 
 async function metric(node, name) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return Number(text.match(new RegExp(`^${name} (.*)$`, 'm'))[1]);
 }
 

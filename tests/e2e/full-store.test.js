@@ -12,7 +12,7 @@ const bet = (id) => ({ id, player: 'alice', currency: 'EUR', amount: '0.01' });
 const status = async (node) => (await node.request('operator', 'GET', '/v1/cluster')).body;
 
 async function gauge(node, name) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return Number(text.match(new RegExp(`^florin_${name} (\\d+)`, 'm'))[1]);
 }
 

@@ -158,7 +158,7 @@ test('1,537 connections stay open by default', { timeout: 200_000 }, async () =>
   const sockets = [];
   while (sockets.length < 1537) sockets.push(await ask(plain()));
   for (const socket of sockets) (await ask(socket)).destroy();
-  const metrics = await cluster.ok(null, 'GET', '/metrics');
+  const metrics = await cluster.ok('operator', 'GET', '/metrics');
   assert.match(metrics, /^florin_http_connections_cut_total 0$/m);
 });
 

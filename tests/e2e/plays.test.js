@@ -185,7 +185,7 @@ test('refused wins and rollbacks are counted and listed, and recorded bets are n
   const { client, play } = await setUp();
   await play([rollback('r', 'none'), win('w', '1', { bet: 'late' })]);
   await play([bet('poor', '101'), win('x', '1')]);
-  const { text } = await cluster.request(null, 'GET', '/metrics');
+  const { text } = await cluster.request('operator', 'GET', '/metrics');
   assert.match(text, RegExp(`^florin_provider_unpaid_total{[^}]*"${client.id}"[^}]*} 2$`, 'm'));
   const listed = JSON.stringify(await cluster.ok('operator', 'GET', `/v1/providers/${client.id}/requests`));
   assert.deepEqual([/invalid_bet/.test(listed), /"late"/.test(listed), /poor/.test(listed)], [true, true, false]);

@@ -11,7 +11,6 @@ const ACCESS = {
   'provider gateway platform operator auditor anonymous': `
     GET /healthz
     GET /readyz
-    GET /metrics
     GET /v1/sso
     POST /v1/sso/finish
     POST /v1/sso/start
@@ -84,6 +83,7 @@ const ACCESS = {
     POST /v1/bulk-jobs/{id}/resume
     POST /v1/wins/{id}/release`,
   'platform operator auditor': `
+    GET /metrics
     GET /v1/approvals
     GET /v1/approvals/{approval}
     GET /v1/reconciliations

@@ -16,7 +16,7 @@ await cluster.seed();
 await cluster.addPlayer('alice', '100');
 
 const TRACE = '4bf92f3577b34da6a3ce929d0e0e4736';
-const metrics = async (node) => (await node.request(null, 'GET', '/metrics')).text;
+const metrics = async (node) => (await node.request('operator', 'GET', '/metrics')).text;
 
 async function recover(node) {
   disks.recover(node);
@@ -116,6 +116,8 @@ test('each dialect retries a win that a stalled node refuses, which counts as un
 test('a node whose main loop may hang in a sync still answers a scrape', async () => {
   const leader = await cluster.leader();
   const node = cluster.nodes.findLast((other) => other !== leader);
+  await cluster.caughtUp(node);
+  await metrics(node); // as after any scrape, the node now knows the key without its main loop
   disks.hang(node);
   await waitFor('the write', async () => (await leader.request('platform', 'POST', '/v1/players', { id: randomUUID() })).status < 300);
   await waitFor('the metric', async () => /^florin_behind 1$/m.test(await metrics(node)));

@@ -7,7 +7,7 @@
 #include "api/v1/routes.h"
 #include "tests/security/attack.h"
 
-static const char *const open_to_all[] = {"/healthz",      "/readyz", "/metrics",
+static const char *const open_to_all[] = {"/healthz",      "/readyz",
                                           "/openapi.yaml", "/v1/sso", "/v1/sso/start",
                                           "/v1/sso/finish"};
 

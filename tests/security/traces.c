@@ -122,7 +122,7 @@ static void search_node(struct attack *a, const struct secrets *s, int i)
     }
     snprintf(path, sizeof path, "%s/node%d", folder, i + 1);
     search_folder(a, s, path);
-    attack_must(a, i, "GET", "/metrics", NULL, NULL, NULL);
+    attack_must(a, i, "GET", "/metrics", a->cluster.operator_key, NULL, NULL);
     search(a, s, "/metrics", a->http.body, a->http.len);
     attack_must(a, i, "GET", "/v1/ledger?limit=1000", a->cluster.operator_key, NULL, NULL);
     search(a, s, "/v1/ledger", a->http.body, a->http.len);

@@ -276,7 +276,7 @@ test('the raise waits on a full disk, and nothing is served meanwhile', async (t
   node.config.disk_reserve = '1TiB';
   node.start();
   await waitFor('two refused attempts', async () => {
-    const { text } = await node.request(null, 'GET', '/metrics');
+    const { text } = await node.request('operator', 'GET', '/metrics');
     return Number(/^florin_writes_refused_total (\d+)/m.exec(text)[1]) >= 2;
   });
   assert.equal((await statusOf(node)).feature_level, 7);

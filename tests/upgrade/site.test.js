@@ -40,9 +40,12 @@ test('a site of the previous release keeps its monitoring and its archive', asyn
   await waitFor('the first base backup', () => oldArchiver.output.includes('took a base backup'));
 
   const { credential } = JSON.parse(await cluster.ctlOk('--json', 'key', 'add', 'prometheus', 'platform', '--service', '--scopes', 'none'));
+  const byProxy = async (node, key) => (await node.request(key, 'GET', '/metrics')).status;
   for (const node of cluster.nodes) {
     assert.deepEqual(await statuses(credential), [200, 200, 200]);
+    assert.deepEqual([await byProxy(node, null), await byProxy(node, credential)], [200, 200]);
     await restartAs(node, NEW);
+    assert.deepEqual([await byProxy(node, null), await byProxy(node, credential)], [401, 200]);
   }
   await oldArchiver.kill();
   stops.push(follow(cluster, 'archive', options).kill);

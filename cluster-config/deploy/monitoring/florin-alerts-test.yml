@@ -14,7 +14,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
-              summary: "a has no leader and cannot accept writes."
+              summary: "a has no leader and cannot accept writes, or Prometheus lacks a key for /metrics."
               runbook: "docs/monitoring/alerts.md#florinnoleader"
   - interval: 1m
     input_series:
@@ -165,7 +165,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: "page", cluster: "a"}
             exp_annotations:
-              summary: "a has no leader and cannot accept writes."
+              summary: "a has no leader and cannot accept writes, or Prometheus lacks a key for /metrics."
               runbook: "docs/monitoring/alerts.md#florinnoleader"
   - interval: 1m
     input_series:

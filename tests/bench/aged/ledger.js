@@ -32,7 +32,7 @@ class Ledger {
   }
 
   async metric(name) {
-    const { text } = await this.node.request(null, 'GET', '/metrics');
+    const { text } = await this.node.request('operator', 'GET', '/metrics');
     return Number(new RegExp(`^florin_${name} (.*)$`, 'm').exec(text)[1]);
   }
 

@@ -44,7 +44,7 @@ async function throughClient(path) {
 
 /** The bets that a node has answered. @param {object} node */
 async function answered(node) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return [...text.matchAll(/^florin_http_requests_total\{.*bets.*\} (\d+)$/gm)].reduce((sum, [, count]) => sum + Number(count), 0);
 }
 

@@ -30,7 +30,7 @@ try {
     const key = await cluster.addKey(`studio-${i}`, 'provider');
     await cluster.ok(key, 'POST', '/v1/batches', { transactions: [...items('bet'), ...items('win'), { ...items('bet')[0], player: 'nobody' }] });
   }
-  show(`a scrape with ${PROVIDERS} providers`, await cost(() => true, 200, () => node.request(null, 'GET', '/metrics')));
+  show(`a scrape with ${PROVIDERS} providers`, await cost(() => true, 200, () => node.request('operator', 'GET', '/metrics')));
   const mainLoop = ({ id }) => id === node.process.pid;
   const bet = (key) => node.request(key, 'POST', '/v1/bets', {});
   show('main loop: a wrong secret', await cost(mainLoop, 3000, () => bet(`${cluster.keys.provider.split('.')[0]}.wrong`)));

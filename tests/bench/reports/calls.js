@@ -143,7 +143,7 @@ export function callsOf(today, entry) {
 const threadTimes = (node) => threadsOf(node.process.pid).filter(({ name }) => name !== 'scrub');
 
 async function counters(node) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return ['reports_steps_total', 'reads_total'].map((name) => Number(text.match(new RegExp(`^florin_${name} (.*)$`, 'm'))?.[1]));
 }
 

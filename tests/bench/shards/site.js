@@ -36,7 +36,7 @@ export async function fill({ home, nodes }) {
 
 /** The calls that other shards have made to a node, with their probes. @param {object} node */
 async function callsTo(node) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   const series = text.matchAll(/^florin_http_requests_total\{route="\/shard\/v1".* (\d+)$/gm);
   return sum([...series].map(([, count]) => Number(count)));
 }

@@ -30,7 +30,7 @@ const random = seededRandom(1);
 const read = (path) => home.ok('auditor', 'GET', `/v1/${path}`);
 const post = (who, path, body) => home.request(who, 'POST', `/v1/${path}`, body);
 const money = (player, amount, more) => ({ id: randomUUID(), player, currency: 'EUR', amount: `${amount}`, ...more });
-const metricsOf = async ({ nodes: [node] }) => (await node.request(null, 'GET', '/metrics')).text;
+const metricsOf = async ({ nodes: [node] }) => (await node.request('operator', 'GET', '/metrics')).text;
 const total = (numbers) => numbers.reduce((sum, each) => sum + Number(each), 0);
 const available = async (players, currency = 'EUR') => total(await Promise.all(players.map(async (player) =>
   (await read(`players/${player}/balances`)).balances.find((each) => each.currency === currency)?.available ?? 0)));

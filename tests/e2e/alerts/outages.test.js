@@ -97,7 +97,7 @@ let nodeWithoutReports;
 
 /** A healthy node indexes its reports in real time, which is too slow for stretched time. */
 const scrapeNode = (node) => waitFor('the metrics', async () => {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return /^florin_up 1/m.test(text) && (node === nodeWithoutReports ? text : text.replace(/^florin_reports_seq .*/m, ''));
 });
 

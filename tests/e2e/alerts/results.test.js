@@ -19,7 +19,7 @@ await site.addPlayer('alice', 's2', '100');
 
 const bet = (more) => ({ id: randomUUID(), player: 'alice', currency: 'EUR', amount: '0.01', ...more });
 const wrong = (credential) => `${credential.split('.')[0]}.${'0'.repeat(64)}`;
-const metricsOf = async (node) => (await node.request(null, 'GET', '/metrics')).text;
+const metricsOf = async (node) => (await node.request('operator', 'GET', '/metrics')).text;
 const counts = async (query = '?all_nodes=true') => (await first.request('auditor', 'GET', `/v1/request-counts${query}`)).body;
 const findings = async () => (await doctor(home)).findings.filter(({ check }) => check === 'transactions');
 

@@ -25,7 +25,7 @@ const click = (tab, name) => tab.navigate(() => tab.button(name, tab.main).click
 const cashOf = (players) => Promise.all(players.map((player) => funds(player).then(({ available, debt }) => available - debt)));
 const locked = (players) => Promise.all(players.map(async (player) => (await read(`players/${player}`)).withdrawals_locked === true));
 const upload = (tab, buffer, name = 'cashback.csv') => tab.main.getByLabel('File', { exact: true }).setInputFiles({ name, mimeType: 'text/csv', buffer });
-const metric = async (series) => Number((await cluster.nodes[0].request(null, 'GET', '/metrics')).text.split(`\n${series} `)[1]?.split('\n')[0]);
+const metric = async (series) => Number((await cluster.nodes[0].request('operator', 'GET', '/metrics')).text.split(`\n${series} `)[1]?.split('\n')[0]);
 const oldestJob = (status) => metric(`florin_bulk_job_oldest_timestamp_seconds{status="${status}"}`);
 
 /** A form's period ends before the second in which the form opens. */

@@ -149,7 +149,7 @@ test('disabling, allow-lists, rate limits and metrics apply', async () => {
     return status === 500 && /requests per second/.test(body.msg);
   });
   await cluster.ok('provider', 'GET', `/v1/players/${w.player}/balances`);
-  const pages = await Promise.all(cluster.nodes.map((n) => n.request(null, 'GET', '/metrics')));
+  const pages = await Promise.all(cluster.nodes.map((n) => n.request('operator', 'GET', '/metrics')));
   const metrics = pages.map(({ text }) => text).join('');
   const counted = (id, result) =>
     RegExp(`provider="${id}",role="provider",result="${result}"} [1-9]`);

@@ -17,7 +17,7 @@ const COUNTERS = ['florin_commit_index', 'florin_group_size_sum', 'florin_reads_
 /** Metrics are published periodically, so this waits until they include ledger entry `seq`. */
 function counters(leader, seq) {
   return waitFor('current metrics', async () => {
-    const { text } = await leader.request(null, 'GET', '/metrics');
+    const { text } = await leader.request('operator', 'GET', '/metrics');
     const value = (name) => Number(RegExp(`^${name} (\\d+)`, 'm').exec(text)[1]);
     return value('florin_applied_seq') >= seq && COUNTERS.map(value);
   });

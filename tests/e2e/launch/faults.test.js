@@ -41,7 +41,7 @@ function flood(_, response) {
 }
 
 async function metric(name, labels) {
-  const text = await cluster.ok(null, 'GET', '/metrics');
+  const text = await cluster.ok('operator', 'GET', '/metrics');
   return Number(text.split(`\n${name}{${labels}} `)[1]?.split('\n')[0]);
 }
 

@@ -306,7 +306,7 @@ test('credentials are encrypted, follow a new secret box key to every shard, and
   }
   for (const [name, cluster] of Object.entries(site.shards)) {
     shown.push(await home.ok('operator', 'GET', `/v1/audit?shard=${name}&limit=1000`));
-    shown.push(await cluster.ok(null, 'GET', '/metrics'), cluster.nodes[0].log());
+    shown.push(await cluster.ok('operator', 'GET', '/metrics'), cluster.nodes[0].log());
     const stored = (dir) => readdirSync(dir, { withFileTypes: true }).flatMap((entry) =>
       entry.isDirectory() ? stored(join(dir, entry.name)) : [readFileSync(join(dir, entry.name), 'latin1')]);
     shown.push(...stored(cluster.nodes[0].dataDir));

@@ -82,7 +82,7 @@ test('only staff are served while it is closed', async (t) => {
   await cluster.ctlOk('key', 'disable', cluster.keys.gateway.split('.')[0]);
   assert.equal(await balance(cluster, 'alice'), 95);
   assert.match(await cluster.ctlOk('cluster', 'status'), /node 1: phase closed/);
-  assert.match((await node.request(null, 'GET', '/metrics')).text, /^florin_cluster_phase 1$/m);
+  assert.match((await node.request('operator', 'GET', '/metrics')).text, /^florin_cluster_phase 1$/m);
 
   await node.kill();
   await node.start().ready();

@@ -28,7 +28,7 @@ await cluster.ok('platform', 'POST', '/v1/sessions', { player: 'old301', provide
 const checked = ['old000', 'old255', 'old256', 'old599'];
 for (const player of checked) await cluster.ok('platform', 'POST', `/v1/players/${player}/notes`, { id: 'c', kind: 'check' });
 
-const reads = async () => Number(/^florin_reads_total (\d+)/m.exec((await node.request(null, 'GET', '/metrics')).text)[1]);
+const reads = async () => Number(/^florin_reads_total (\d+)/m.exec((await node.request('operator', 'GET', '/metrics')).text)[1]);
 const REPORTS = {
   dormant: [{ days: 30 }, old.filter((player) => player !== 'old301')],
   thresholds: [{ measure: 'loss', amount: '5', currency: 'EUR', from: firstDay, to: clock.now().slice(0, 10) }, old],

@@ -34,7 +34,7 @@ async function inBatches(transactions) {
 
 /** A node leaves this metric out while its main loop is slow to answer. */
 const reads = async () => Number(await waitFor('the count of reads', async () =>
-  /^florin_reads_total (.*)$/m.exec((await node.request(null, 'GET', '/metrics')).text)?.[1]));
+  /^florin_reads_total (.*)$/m.exec((await node.request('operator', 'GET', '/metrics')).text)?.[1]));
 
 /** The ids of a list, and the steps that the main loop took for it. */
 async function list(path, member) {

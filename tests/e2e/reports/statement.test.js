@@ -160,7 +160,7 @@ test(`the lines of any period lead from the balances at its start to those at it
 });
 
 async function countReads(work) {
-  const read = async () => Number((await cluster.request(null, 'GET', '/metrics')).text.match(/^florin_reads_total (.*)$/m)[1]);
+  const read = async () => Number((await cluster.request('operator', 'GET', '/metrics')).text.match(/^florin_reads_total (.*)$/m)[1]);
   const before = await read();
   await work();
   return await read() - before;

@@ -27,7 +27,7 @@ export async function allRows(node, name, parameters = {}) {
 }
 
 export async function reportMetric(node, name) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return Number(text.match(new RegExp(`^florin_reports_${name} (.*)$`, 'm'))[1]);
 }
 

@@ -14,7 +14,7 @@ import { PATIENT, plan, restoreNode } from './support.js';
 const config = { http_threads: 32 };
 
 async function callsTo(node) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return [...text.matchAll(/^florin_http_requests_total\{route="\/shard\/v1".* (\d+)$/gm)].reduce((sum, [, n]) => sum + Number(n), 0);
 }
 

@@ -54,7 +54,7 @@ export const idsIndexed = (cluster) =>
 
 /** The value of one series, such as `name{label="value"}`, at a node. */
 export async function metric(node, series) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   const line = text.split('\n').find((line) => line.startsWith(`${series} `));
   return line && Number(line.slice(series.length));
 }

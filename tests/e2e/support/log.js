@@ -49,6 +49,6 @@ export async function fillLog(cluster, megabytes) {
 
 /** The value of a metric without labels. */
 export async function metric(node, name) {
-  const { text } = await node.request(null, 'GET', '/metrics');
+  const { text } = await node.request('operator', 'GET', '/metrics');
   return Number(new RegExp(`^${name} (\\S+)$`, 'm').exec(text)[1]);
 }

@@ -335,6 +335,7 @@ static void a_full_gate_is_overloaded(void **state)
     r->key = NULL; /* the key comes first: it tells whose turn it is */
     rig_post(r, "/v1/wins", WIN);
     assert_problem(r, 401, "bad_credentials");
+    r->key = "operator";
     rig_get(r, "/metrics"); /* the counters of requests can still be had */
     assert_status(r, 200);
     assert_non_null(strstr((const char *)r->body.base, "\nflorin_up 0\n"));
@@ -400,7 +401,7 @@ static void figures_are_given(void **state)
     r->key = "provider";
     rig_post(r, "/v1/bets", "{}");
     rig_get(r, "/nowhere");
-    r->key = NULL;
+    r->key = "operator";
     rig_get(r, "/metrics");
     assert_status(r, 200);
     assert_true(rig_header(r, "Content-Type: text/plain; version=0.0.4; charset=utf-8"));
@@ -433,6 +434,7 @@ static void what_a_majority_hangs_on_is_given(void **state)
         s->members[i].connected = i != 1;
     }
     s->peer_certificate_end_s = 1800000000;
+    r->key = "operator";
     rig_get(r, "/metrics");
     text = (const char *)r->body.base;
     assert_non_null(strstr(text, "\nflorin_members 4\n"));

@@ -20,10 +20,13 @@ static void expect_get(struct rig *r, const char *path, long status)
 
 static void expect_metric(struct rig *r, const char *line)
 {
+    const char *key = r->key;
     char wanted[200];
 
     snprintf(wanted, sizeof wanted, "\n%s\n", line);
+    r->key = "operator";
     expect_get(r, "/metrics", 200);
+    r->key = key;
     if (strstr((const char *)r->body.base, wanted) == NULL) {
         fail_msg("no line %s", line);
     }
@@ -192,6 +195,10 @@ static void an_overloaded_provider_is_named(void **state)
     struct rig *r = rig_of(state);
     enum ticket_result result;
 
+    r->key = "operator";
+    expect_get(r, "/v1/whoami", 200);
+    r->key = "operator";
+    expect_get(r, "/v1/whoami", 200);
     r->key = "provider";
     expect_get(r, "/v1/whoami", 200);
     backend_set_mode(&r->backend, LEAVE_QUEUED);

@@ -77,7 +77,6 @@ static inline void refused(struct rig *r, const char *text, const char *status_l
     assert_true(heard(&b, "\r\nContent-Type: application/problem+json\r\n"));
     assert_true(heard(&b, "\r\nFlorin-Node: 2\r\n"));
     assert_true(heard(&b, "\r\nFlorin-Leader: "));
-    assert_true(heard(&b, "\r\nFlorin-Applied: "));
     assert_true(heard(&b, "\r\nConnection: close\r\n"));
     assert_true(heard(&b, "\"code\":\""));
     bytes_release(&b);

@@ -119,6 +119,13 @@
   when: has_node and node.start
   changed_when: true
 
+- name: Let Prometheus read the metrics
+  ansible.builtin.import_tasks: prometheus_key.yml
+  run_once: true
+  delegate_to: localhost
+  become: false
+  vars: {ansible_become: false}
+
 - name: Set up the archiver
   ansible.builtin.include_tasks: archiver.yml
   when: is_archiver

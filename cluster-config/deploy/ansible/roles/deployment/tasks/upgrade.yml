@@ -9,6 +9,34 @@
   when: is_archiver
   any_errors_fatal: true
 
+- name: Find out whether Prometheus has a key
+  ansible.builtin.set_fact:
+    lacks_metrics_key: >-
+      {{ not florin_reboot | bool and
+         'prometheus.key' not in lookup('file', secrets_dir ~ '/prometheus.yml', errors='ignore') | default('', true) }}
+  run_once: true
+
+# An upgraded node would refuse Prometheus. The playbooks do not know Prometheus's host.
+- name: Give Prometheus a key before any node needs it
+  when: lacks_metrics_key | bool
+  run_once: true
+  delegate_to: localhost
+  become: false
+  vars: {ansible_become: false}
+  block:
+    - name: Create the key
+      ansible.builtin.import_tasks: prometheus_key.yml
+
+    - name: Name the key in prometheus.yml
+      ansible.builtin.import_tasks: workstation.yml
+
+    - name: Stop, so that the site keeps its monitoring
+      ansible.builtin.fail:
+        msg: >-
+          Give Prometheus its key, because /metrics will need one. No host was changed. Copy prometheus.key,
+          prometheus.yml and florin-alerts.yml from {{ secrets_dir }} to Prometheus's directory, let Prometheus's
+          user read the key, and reload Prometheus. Then repeat this playbook.
+
 - name: Install the package, which restarts nothing
   ansible.builtin.import_tasks: packages.yml
   vars:
