@@ -39,13 +39,13 @@ static struct read_peer *read_peer(struct driver *d, unsigned position)
     return p;
 }
 
-void driver_send_read_probe(struct driver *d, uint64_t number)
+void driver_send_read_probe(struct driver *d, uint64_t number, bool to_standbys)
 {
     assert(driver_is_leader(d));
     for (unsigned i = 0; i < d->raft.configuration.n; i++) {
         const struct raft_server *s = &d->raft.configuration.servers[i];
 
-        if (s->role == RAFT_VOTER && s->id != d->options.id) {
+        if ((s->role == RAFT_VOTER || to_standbys) && s->id != d->options.id) {
             send_frame(d, s->id, ROOM_READ_PROBE, driver_term(d), number);
         }
     }
@@ -73,6 +73,17 @@ void driver_take_read_frame(struct driver *d, uint64_t peer, struct slice frame)
             }
         }
     }
+}
+
+bool driver_has_echoed(struct driver *d, uint64_t member, uint64_t number)
+{
+    assert(driver_is_leader(d));
+    for (unsigned i = 0; i < d->raft.configuration.n; i++) {
+        if (d->raft.configuration.servers[i].id == member) {
+            return member == d->options.id || read_peer(d, i)->echoed >= number;
+        }
+    }
+    return false;
 }
 
 bool driver_read_probe_confirmed(struct driver *d, uint64_t number)

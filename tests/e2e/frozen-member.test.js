@@ -1,5 +1,6 @@
 // The kernel keeps a frozen node's connections open, but no node may count on that member.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { startCluster } from './support/cluster.js';
@@ -18,9 +19,17 @@ async function isConnected(observer) {
   return body.members.find(({ id }) => id === frozen.id).connected;
 }
 
-test('every node calls a frozen voter unreachable', async () => {
+test('a voter that has only just frozen does not count towards a new majority', async () => {
   for (const node of [leader, working]) await waitFor('the member', () => isConnected(node));
   frozen.process.kill('SIGSTOP');
+  await waitFor('the freeze', () => /^State:\tT/m.test(readFileSync(`/proc/${frozen.process.pid}/status`, 'utf8')));
+  for (const [method, path] of [['POST', `${working.id}/demote`], ['DELETE', working.id], ['POST', `${leader.id}/demote`]]) {
+    const { body } = await leader.request('operator', method, `/v1/cluster/members/${path}`);
+    assert.equal(body.code, 'no_quorum', path);
+  }
+});
+
+test('every node calls a frozen voter unreachable', async () => {
   for (const node of [leader, working]) {
     await waitFor('the silence', async () => !(await isConnected(node)), 30_000);
     assert.match((await node.request('operator', 'GET', '/metrics')).text, RegExp(`^florin_peer_connected\\{peer="${frozen.id}"\\} 0`, 'm'));
