@@ -56,7 +56,7 @@ test("a new provider's first bet without a session says what to do", async () =>
   assert.equal(Number((await send(key, 'bets', money('ann', '1'))).balance), 99);
 });
 
-test('a provider learns no balance from a request that moves nothing, until the player has had its session', async () => {
+test('a provider learns no balance until the player has had its session', async () => {
   await cluster.addPlayer('bob', '777.77');
   const key = await cluster.addKey('bare', 'provider');
   const [bet, win] = [money('bob', '1', { round: 'r' }), money('bob', '0', { round: 'r' })];
@@ -73,7 +73,7 @@ test('a provider learns no balance from a request that moves nothing, until the 
   await send(key, 'wins', prize);
   await cluster.addPlayer('bob', '100');
   const replay = await send(key, 'wins', prize);
-  assert.deepEqual([replay.balance, replay.balance_now, replay.available].map(Number), [778.77, 0, 0]);
+  assert.deepEqual([replay.balance, replay.balance_now, replay.available].map(Number), [0, 0, 0]);
 
   await send('platform', 'sessions', { player: 'bob', provider: 'bare', game: 'g' });
   assert.equal(Number((await lookUp(lookups[1])).balance), 777.77);

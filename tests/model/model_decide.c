@@ -361,12 +361,24 @@ enum verdict model_pay(struct model *m, struct deed *d)
     return verdict;
 }
 
+/* A provider that has never had a session is not told why the player cannot bet. */
+static enum verdict status_as_told(struct model *m, const struct command *c, enum verdict status)
+{
+    const struct command any = {.principal = c->principal, .player = c->player};
+
+    return m->level_11 && acts_as_bet(m, c) && !is_resending(m) && model_lacks_session(m, &any)
+               ? VERDICT_SESSION_REQUIRED
+               : status;
+}
+
 enum verdict model_decide(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
     const struct m_player *player = model_player(m, c->player);
     struct slice only = model_session(m, c->session)->info.currency;
-    bool stakes = c->type == COMMAND_BET || (c->type == COMMAND_ADJUST && c->negative);
+    bool stakes = m->level_11
+                      ? acts_as_bet(m, c)
+                      : c->type == COMMAND_BET || (c->type == COMMAND_ADJUST && c->negative);
     bool new_play =
         acts_as_bet(m, c) || c->type == COMMAND_DEPOSIT || c->type == COMMAND_OPENING_BALANCE;
     bool restrictions = model_restrictions_count(m, c->player);
@@ -393,16 +405,16 @@ enum verdict model_decide(struct model *m, struct deed *d)
         return VERDICT_CURRENCY_MISMATCH;
     }
     if (player->frozen && (stakes || c->type == COMMAND_DEPOSIT || c->type == COMMAND_WITHDRAW)) {
-        return VERDICT_PLAYER_FROZEN;
+        return status_as_told(m, c, VERDICT_PLAYER_FROZEN);
     }
     if (player->withdrawals_locked && c->type == COMMAND_WITHDRAW) {
         return VERDICT_WITHDRAWALS_LOCKED;
     }
     if (restrictions && player->closed && new_play) {
-        return VERDICT_PLAYER_CLOSED;
+        return status_as_told(m, c, VERDICT_PLAYER_CLOSED);
     }
     if (restrictions && acts_as_bet(m, c) && model_status(m, player) != PLAYER_ACTIVE) {
-        return VERDICT_PLAYER_BLOCKED;
+        return status_as_told(m, c, VERDICT_PLAYER_BLOCKED);
     }
     if (c->type == COMMAND_OPENING_BALANCE && c->negative) {
         return model_take_or_owe(m, d, d->credit);

@@ -108,6 +108,16 @@ static void filter_controls(struct state *s, struct player p, struct command *up
     }
 }
 
+/* Readers act on the audit event, so it must not have the parts that were dropped. */
+static void describe_applied(struct state *s, const struct command *update, struct decision *d)
+{
+    static const char nothing[] = "unchanged=true";
+    struct bytes *detail = exit_buffer(s);
+
+    action_describe(update, detail);
+    d->detail = detail->len > 0 ? slice_of_bytes(detail) : slice_of(nothing);
+}
+
 void rules_player_tighten(struct state *s, const struct command *c, struct decision *d)
 {
     struct command update = *c;
@@ -127,6 +137,10 @@ void rules_player_tighten(struct state *s, const struct command *c, struct decis
         }
     }
     rules_player_update(s, &update, d);
+    if (d->verdict == VERDICT_APPLIED && d->detail.len == 0 &&
+        !is_legacy(s, LEGACY_AUDITS_DROPPED_PARTS)) {
+        describe_applied(s, &update, d);
+    }
     /* The link has failed, but the import has already created the account. The account still gets
      * the person's exclusion, so that it is not left free to play. */
     if (d->verdict == VERDICT_TOO_MANY_ACCOUNTS && !is_legacy(s, LEGACY_FREE_SURPLUS_ACCOUNT)) {

@@ -196,8 +196,12 @@ static struct wallet wallet_of(struct model *m, const struct m_play *p, enum ver
     }
     finishes_play = m->level_3 && verdict == VERDICT_APPLIED && newest->outcome.has_record &&
                     newest->outcome.verdict == VERDICT_APPLIED && newest->outcome.has_funds;
-    if (verdict == VERDICT_UNKNOWN_SESSION || (model_lacks_session(m, c) && !finishes_play)) {
+    if (verdict == VERDICT_UNKNOWN_SESSION) {
         return (struct wallet){0};
+    }
+    if (model_lacks_session(m, c) && !finishes_play) {
+        wallet.available_minor = 0;
+        return m->level_11 ? wallet : (struct wallet){0};
     }
     if (verdict == VERDICT_APPLIED && (p->steps.flags & PLAY_FIRST_BALANCE) &&
         newest->outcome.has_record) {
