@@ -45,8 +45,10 @@ int access_check(const struct access *access, const char *principal, const char 
                  struct limiter *limiter, const char *bucket, struct problem *problem)
 {
     if (access->disabled) {
-        return problem_set(problem, PROBLEM_FORBIDDEN,
-                           "%s is disabled. Ask the operator to enable it.", principal);
+        problem_set(problem, PROBLEM_FORBIDDEN, "%s is disabled. Ask the operator to enable it.",
+                    principal);
+        problem->disabled = true;
+        return -1;
     }
     if (access->restricted && !is_listed(access, address)) {
         return problem_set(problem, PROBLEM_FORBIDDEN,

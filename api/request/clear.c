@@ -17,7 +17,8 @@ bool clear_names(const struct value *body, const char *field)
     return lists(value_get(body, "clear"), slice_of(field));
 }
 
-int clear_check(const struct value *body, const char *clearable, struct problem *problem)
+static int check(const struct value *body, const char *clearable, bool ignores_empty_lists,
+                 struct problem *problem)
 {
     const struct value *list = value_get(body, "clear");
     uint32_t known = 0;
@@ -32,7 +33,9 @@ int clear_check(const struct value *body, const char *clearable, struct problem 
     }
     for (const struct value *v = value_first(body); v != NULL; v = v->next) {
         /* A generated client may send an empty object for a field that its caller did not set. */
-        const bool is_set = v->kind != VALUE_NULL && !(v->kind == VALUE_MAP && v->n == 0);
+        const bool may_be_empty =
+            v->kind == VALUE_MAP || (v->kind == VALUE_LIST && ignores_empty_lists);
+        const bool is_set = v->kind != VALUE_NULL && !(may_be_empty && v->n == 0);
 
         if (is_set && lists(list, v->key)) {
             return problem_set(problem, PROBLEM_MALFORMED,
@@ -41,4 +44,14 @@ int clear_check(const struct value *body, const char *clearable, struct problem 
         }
     }
     return 0;
+}
+
+int clear_check(const struct value *body, const char *clearable, struct problem *problem)
+{
+    return check(body, clearable, false, problem);
+}
+
+int clear_check_lists(const struct value *body, const char *clearable, struct problem *problem)
+{
+    return check(body, clearable, true, problem);
 }

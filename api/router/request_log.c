@@ -136,7 +136,8 @@ static void log_request(const struct exchange *x, bool failed, enum level level,
 void request_log(const struct exchange *x, uint64_t took_us)
 {
     /* A dialect may report a failure with another HTTP status. */
-    int status = x->who.role != ROLE_NONE && x->problem.status != 0 ? x->problem.status : x->status;
+    const bool is_known = x->who.role != ROLE_NONE || x->problem.disabled;
+    int status = is_known && x->problem.status != 0 ? x->problem.status : x->status;
     /* That a node is not ready is an answer, and asked for again and again. */
     bool probe = x->route != NULL && x->route->handle == handle_ready;
     bool failed = status >= 500 && !probe;

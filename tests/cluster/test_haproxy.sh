@@ -211,7 +211,7 @@ kill -STOP "$(node_pid 3)"
 wait_for "a proxy leaves its frozen node" eval "[ \"\$(https_bet 5 $(api_port 3) around-5 --max-time 2)\" = 200 ]"
 expect "a client that lies, through two proxies" 403 "$(https_bet 6 "$(api_port 3)" around-6 -H 'X-Forwarded-For: 127.0.0.5')"
 kill -CONT "$(node_pid 3)"
-operator /v1/providers/demo '{"ip_allow":[]}'
+operator /v1/providers/demo '{"clear":["ip_allow"]}'
 each_node_gives 200
 
 expect "a bet with an id" 200 "$(https_bet 2 "$(api_port 1)" named -H 'Florin-Request-Id: my-request-7')"

@@ -91,7 +91,7 @@ test('a disabled provider’s win is kept, and a long id is found whole', async 
   await home.ok('operator', 'PATCH', '/v1/providers/off', { disabled: true });
   const id = `x${'é'.repeat(150)}`;
   await waitFor('the refusal', async () =>
-    (await home.request(key, 'POST', '/v1/wins', win(id))).status === 403);
+    /off is disabled/.test((await home.nodes[0].request(key, 'POST', '/v1/wins', win(id))).text));
   const [refused] = await list(`q=${encodeURIComponent(id)}`, 'providers/off');
   assert.deepEqual([refused.code, refused.id], ['forbidden', id.slice(0, 100)]);
 });

@@ -186,6 +186,7 @@ const ACCESS = {
     POST /v1/keys
     POST /v1/sso/links
     PATCH /v1/keys/{id}
+    POST /v1/keys/disable-all
     POST /v1/providers
     PATCH /v1/providers/{id}`,
 };

@@ -36,7 +36,8 @@ static void elsewhere(struct attack *a, const char *ca)
         cluster_die(&a->cluster, "by HTTPS a key is not good from where it should be");
     }
     a->refused += 2;
-    attack_must(a, 0, "PATCH", "/v1/providers/rival", operator_key, "{\"ip_allow\":[]}", NULL);
+    attack_must(a, 0, "PATCH", "/v1/providers/rival", operator_key, "{\"clear\":[\"ip_allow\"]}",
+                NULL);
 }
 
 void attack_https(struct attack *a)

@@ -7,9 +7,8 @@
 #include "api/v1/routes.h"
 #include "tests/security/attack.h"
 
-static const char *const open_to_all[] = {"/healthz",      "/readyz",
-                                          "/openapi.yaml", "/v1/sso", "/v1/sso/start",
-                                          "/v1/sso/finish"};
+static const char *const open_to_all[] = {"/healthz", "/readyz",       "/openapi.yaml",
+                                          "/v1/sso",  "/v1/sso/start", "/v1/sso/finish"};
 
 /* A route's path with something in its {...}. */
 static void fill(const char *pattern, char path[static 200])

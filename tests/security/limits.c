@@ -71,7 +71,8 @@ static void elsewhere(struct attack *a)
     attack_must(a, 0, "PATCH", "/v1/providers/rival", operator_key,
                 "{\"ip_allow\":[\"192.0.2.0/24\",\"2001:db8::/32\"]}", NULL);
     attack_await(a, 0, 403, BALANCES, RIVAL_KEY);
-    attack_must(a, 0, "PATCH", "/v1/providers/rival", operator_key, "{\"ip_allow\":[]}", NULL);
+    attack_must(a, 0, "PATCH", "/v1/providers/rival", operator_key, "{\"clear\":[\"ip_allow\"]}",
+                NULL);
     attack_await(a, 0, 200, BALANCES, RIVAL_KEY);
     attack_must(a, 0, "PATCH", "/v1/providers/rival", operator_key, "{\"disabled\":true}", NULL);
     attack_await(a, 0, 403, BALANCES, RIVAL_KEY);

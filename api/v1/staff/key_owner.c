@@ -12,6 +12,7 @@ enum { PAGE = 1000 };
 /* What the principal's earlier keys show. Each expiry is an API key's; 0 means none. */
 struct owner {
     bool has_keys, is_person, has_access;
+    bool has_scopes, has_service_allowance; /* any key, even one that has ended */
     bool has_this_key; /* the request is a repeat, or links the same subject again */
     uint64_t latest_expiry_ms, enabled_expiry_ms; /* of any key, and of one that is not disabled */
     bool has_working_key;                         /* an API key */
@@ -29,6 +30,8 @@ static void note_key(struct owner *o, const struct command *c, const struct key_
     o->has_this_key |= slice_equal(k->id, c->name);
     o->is_person |= k->kind == KEY_SSO || rights_are_staff(&k->rights);
     o->has_access |= works;
+    o->has_scopes |= k->rights.scoped;
+    o->has_service_allowance |= k->rights.service && k->rights.limited;
     if (k->kind == KEY_SSO) { /* its expiry is only that of a session */
         return;
     }
@@ -77,6 +80,27 @@ static bool needs_choice(const struct owner *o, const struct new_key *key)
            (!o->has_access || (o->newest_expiry_ms != 0 && !key->has_expiry));
 }
 
+/* Refuses a further key that would be unrestricted only because its request is silent. */
+static int check_rights(struct exchange *x, const struct owner *o, const struct command *c,
+                        const struct new_key *key)
+{
+    const int len = (int)c->principal.len;
+
+    if (!key->has_scopes && (o->is_person || o->has_scopes) && c->role == ROLE_PLATFORM) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "A key without scopes would let %.*s do everything. Give its scopes "
+                           "(--preset or --scopes), or clear scopes (--scopes any).",
+                           len, c->principal.base);
+    }
+    if (!key->has_allowance && o->has_service_allowance && key->rights->service) {
+        return problem_set(&x->problem, PROBLEM_MALFORMED,
+                           "A service key without an allowance would let %.*s move any amount. "
+                           "Give its allowance (--allowance), or clear it (--allowance any).",
+                           len, c->principal.base);
+    }
+    return 0;
+}
+
 /* Refuses a further key or sign-on that might give its owner more than the earlier keys do. */
 static int check_further(struct exchange *x, const struct owner *o, const struct command *c,
                          const struct new_key *key)
@@ -100,13 +124,7 @@ static int check_further(struct exchange *x, const struct owner *o, const struct
             "that it has none (florinctl: --expires DATE or never).",
             len, c->principal.base, day);
     }
-    if (key != NULL && !key->has_scopes && o->is_person && c->role == ROLE_PLATFORM) {
-        return problem_set(&x->problem, PROBLEM_MALFORMED,
-                           "A key without scopes would let %.*s do everything. Give its scopes "
-                           "(--preset or --scopes), or clear scopes (--scopes any).",
-                           len, c->principal.base);
-    }
-    return 0;
+    return key != NULL ? check_rights(x, o, c, key) : 0;
 }
 
 int key_owner_check(struct exchange *x, const struct command *c, const struct new_key *key,
@@ -126,8 +144,11 @@ int key_owner_check(struct exchange *x, const struct command *c, const struct ne
         *owner = (struct key_owner){o.is_person, o.newest_expiry_ms};
         return o.has_this_key ? 0 : check_further(x, &o, c, key);
     }
-    if (!o.has_keys || o.has_this_key || (same == NULL && !needs_choice(&o, key))) {
+    if (!o.has_keys || o.has_this_key) {
         return 0;
+    }
+    if (same == NULL && !needs_choice(&o, key)) {
+        return check_rights(x, &o, c, key);
     }
     return problem_set(&x->problem, PROBLEM_NAME_IN_USE,
                        "%.*s already has a key. Give a new person another name, or the ledger "

@@ -9,8 +9,8 @@
  * refuses every name in use. Providers and gateways are created on purpose, and are not checked.
  *
  * The last day is the expiry of the newest API key that works. If none works, and any had an
- * expiry, the request must state its own. A person's further platform key must also state its
- * scopes.
+ * expiry, the request must state its own. A further platform key must state its scopes if its
+ * principal is a person or has had a scoped key. Likewise for a service key's allowance.
  *
  * The check precedes the command, so it does not order two operators who add one name at once. On
  * the request's thread. */
@@ -28,7 +28,7 @@ struct key_owner {
 
 struct new_key {
     const struct rights *rights;
-    bool has_expiry, has_scopes; /* the request gives that field, or clears it */
+    bool has_expiry, has_scopes, has_allowance; /* the request gives that field, or clears it */
 };
 
 /* Checks a COMMAND_KEY_CREATE or COMMAND_SSO_LINK against the body's `same_owner`, whose type the

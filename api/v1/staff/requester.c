@@ -1,8 +1,8 @@
 /* Keeps a stolen key's requests from being approved once its owner has the key again.
  *
  * The ledger refuses the request of a key that is disabled now (features/approval/approve.c), but
- * does not know the key's past. The home shard's audit log has that. An outage of the home shard
- * must not stop the approvals of the others, so these then rely on the ledger's check alone. */
+ * does not know the key's past. The home shard's audit log has that. So while the home shard is
+ * down, no other shard approves a request. */
 #include "api/v1/staff/requester.h"
 
 #include "api/v1/listing.h"
@@ -66,10 +66,7 @@ int requester_check(struct exchange *x, const struct approval *approval)
         return 0;
     }
     if (read_history(x, approval, &history) != 0) {
-        if (x->shard == SHARD_HOME || x->problem.status < 500) {
-            return -1;
-        }
-        x->problem = (struct problem){0};
+        return -1;
     }
     if (!history.was_revived) {
         return 0;

@@ -3,16 +3,33 @@
  * `key add --if-missing` can be repeated by a script. An existing key counts as a success only if
  * it is the key that was asked for: enabled, and with the same principal, role, rights and secret.
  *
+ * With --output, `key add` makes the credential itself, so that a retry after a lost response asks
+ * for the same key. The credential is on the disk before the request is sent, and gets the file's
+ * name only once the key exists.
+ *
  * The server gives a person's key with scopes an allowance of none, unless the request has one.
  * `key add` states that default, so that it can compare an existing key. After restricting a
  * person's key, `key add` and `key set` warn of that person's enabled keys that have no allowance.
  */
+#include <errno.h>
+#include <sodium.h>
+#include <unistd.h>
+
 #include "cluster-config/config/secret.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/ctl_named.h"
 #include "cluster-config/ctl/commands/key_rights.h"
+#include "cluster-config/ctl/shard/select.h"
 
 enum { PATH_BYTES = 512 };
+
+/* The file that has the key's credential already, or NULL. */
+static const char *credential_file(const struct ctl *ctl)
+{
+    const char *output = ctl_output_file(ctl);
+
+    return output != NULL && access(output, F_OK) == 0 ? output : ctl->options.credential_file;
+}
 
 /* Checks that an existing key has the secret from the credential file, by sending a request with
  * that credential. Every role may make this request, so the node logs no denied access for it. Only
@@ -30,7 +47,7 @@ static int try_credential(struct ctl *ctl, const struct credential_text *credent
     if (rc == CTL_OK && reply.status == 401) {
         rc = ctl_fail(CTL_REFUSED,
                       "the key %s already exists with a different secret from the one in %s",
-                      credential->key, ctl->options.credential_file);
+                      credential->key, credential_file(ctl));
     }
     ctl_reply_release(&reply);
     return rc;
@@ -120,8 +137,8 @@ static bool names_staff_rights(const json_t *body)
             json_is_array(json_object_get(body, "allowance")));
 }
 
-/* Adds the options other than the rights. A null in `body` stands for `any` or `never`, which a new
- * key must ask for only where the server has another default. */
+/* Adds the options other than the rights. A null in `body` stands for `any` or `never`, which a
+ * request states in `clear`. */
 static void put_choices(const struct ctl *ctl, json_t *body)
 {
     const bool has_scopes = json_is_array(json_object_get(body, "scopes"));
@@ -131,17 +148,17 @@ static void put_choices(const struct ctl *ctl, json_t *body)
         json_object_set_new(body, "service", json_true());
     } else if (has_scopes && !ctl_flag(ctl, "allowance")) {
         json_object_set_new(body, "allowance", json_array());
-    } else if ((has_scopes || ctl_flag(ctl, "same-owner")) &&
-               json_is_null(json_object_get(body, "allowance"))) {
+    }
+    if (json_is_null(json_object_get(body, "allowance"))) {
         json_array_append_new(clear, json_string("allowance"));
+    }
+    if (json_is_null(json_object_get(body, "scopes"))) {
+        json_array_append_new(clear, json_string("scopes"));
     }
     if (ctl_flag(ctl, "same-owner")) {
         json_object_set_new(body, "same_owner", json_true());
         if (json_is_null(json_object_get(body, "expires_at"))) {
             json_array_append_new(clear, json_string("expires_at"));
-        }
-        if (json_is_null(json_object_get(body, "scopes"))) {
-            json_array_append_new(clear, json_string("scopes"));
         }
     }
     if (json_array_size(clear) > 0) {
@@ -150,34 +167,96 @@ static void put_choices(const struct ctl *ctl, json_t *body)
     json_decref(clear);
 }
 
-static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
+/* Creates the key, and prints it. With `is_saved`, the secret is in a file and is not printed. */
+static int create_key(struct ctl *ctl, json_t *body, const struct credential_text *credential,
+                      bool is_saved)
 {
+    struct ctl_reply reply = {0};
+
+    if (credential->key[0] != '\0') {
+        json_object_set_new(body, "key", json_string(credential->key));
+        json_object_set_new(body, "secret", json_string(credential->secret));
+    }
+    int rc = ctl_call(ctl, "/v1/keys", json_incref(body), &reply);
+
+    if (rc == CTL_OK && reply.status >= 400) {
+        rc = check_key(ctl, ctl_text(body, "principal"), ctl_text(body, "role"), body, credential);
+    } else if (rc == CTL_OK && reply.body != NULL) {
+        if (is_saved) {
+            json_object_del(reply.body, "secret");
+            json_object_del(reply.body, "credential");
+        }
+        rc = ctl_show(ctl, reply.body);
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
+static int create_key_into(struct ctl *ctl, json_t *body, const char *file)
+{
+    enum { ID_BYTES = 8, SECRET_BYTES = 32 };
+    uint8_t random[ID_BYTES + SECRET_BYTES];
+    struct credential_text credential;
+    struct ctl_partial partial;
+    struct fault fault;
+
+    randombytes_buf(random, sizeof random);
+    sodium_bin2hex(credential.key, sizeof credential.key, random, ID_BYTES);
+    sodium_bin2hex(credential.secret, sizeof credential.secret, random + ID_BYTES, SECRET_BYTES);
+    if (ctl_partial_begin(&partial, file, &fault) != 0) {
+        return ctl_fail(CTL_USAGE, "%s", fault.text);
+    }
+    int rc = dprintf(partial.fd, "%s.%s\n", credential.key, credential.secret) < 0
+                 ? ctl_fail(CTL_UNAVAILABLE, "cannot write %s: %s", file, strerror(errno))
+                 : create_key(ctl, body, &credential, true);
+
+    if (rc != CTL_OK) {
+        ctl_partial_drop(&partial);
+        return rc;
+    }
+    rc = ctl_partial_end(&partial, file, false, &fault);
+    return rc == CTL_OK ? rc
+                        : ctl_fail(rc, "%s. The key %s exists without a file, so disable it",
+                                   fault.text, credential.key);
+}
+
+static int add_key(struct ctl *ctl, json_t *body)
+{
+    const char *output = ctl_output_file(ctl), *file = credential_file(ctl);
     struct credential_text credential = {.key = ""};
     struct fault fault;
-    json_t *body;
-    bool there;
-    int rc;
+
+    if (output != NULL && (output[0] == '\0' || ctl->options.credential_file != NULL)) {
+        return ctl_fail(CTL_USAGE, "--output needs a file's name, and excludes --credential-file");
+    }
+    if (output != NULL && file == NULL) {
+        return create_key_into(ctl, body, output);
+    }
+    if (output != NULL && !ctl->options.if_missing) {
+        return ctl_fail(CTL_USAGE,
+                        "%s exists, and may hold a key that is in use; choose another name, or add "
+                        "--if-missing to keep that key",
+                        output);
+    }
+    if (file != NULL && config_read_credential_file(file, &credential, &fault) != 0) {
+        return ctl_fail(CTL_CREDENTIALS, "%s", fault.text);
+    }
+    return create_key(ctl, body, &credential, output != NULL);
+}
+
+static int ctl_key_add(struct ctl *ctl, char **args, int n_args)
+{
+    json_t *body = json_pack("{ss}", "principal", args[0]);
 
     (void)n_args;
-    body = json_pack("{ss}", "principal", args[0]);
     json_object_set_new(body, "role", json_string(args[1]));
     if (ctl_put_rights(ctl, body) != CTL_OK) {
         json_decref(body);
         return CTL_USAGE;
     }
     put_choices(ctl, body);
-    if (ctl->options.credential_file != NULL) {
-        if (config_read_credential_file(ctl->options.credential_file, &credential, &fault) != 0) {
-            json_decref(body);
-            return ctl_fail(CTL_CREDENTIALS, "%s", fault.text);
-        }
-        json_object_set_new(body, "key", json_string(credential.key));
-        json_object_set_new(body, "secret", json_string(credential.secret));
-    }
-    rc = ctl_create(ctl, "/v1/keys", json_incref(body), &there);
-    if (rc == CTL_OK && there) {
-        rc = check_key(ctl, args[0], args[1], body, &credential);
-    }
+    const int rc = add_key(ctl, body);
+
     if (rc == CTL_OK && names_staff_rights(body)) {
         warn_of_unlimited(ctl, args[0]);
     }
@@ -225,22 +304,19 @@ static int ctl_key_list(struct ctl *ctl, char **args, int n_args)
     return ctl_finish_rows(ctl, rc, &reply, "keys", columns);
 }
 
-/* Continues with the other keys after a failure, so that one lagging shard does not leave those
- * keys enabled on every shard. */
 static int ctl_key_disable_all(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_reply reply = {0};
-    int rc = read_keys(ctl, args[0], &reply);
-    const json_t *keys = json_object_get(reply.body, "keys");
 
     (void)n_args;
-    for (size_t i = 0; i < json_array_size(keys); i++) {
-        int result =
-            ctl_set_disabled(ctl, "/v1/keys", ctl_text(json_array_get(keys, i), "key"), true);
+    if (!ctl_id_ok("name", args[0])) {
+        return CTL_USAGE;
+    }
+    int rc = ctl_call(ctl, "/v1/keys/disable-all", json_pack("{ss}", "principal", args[0]), &reply);
 
-        if (rc == CTL_OK) {
-            rc = result;
-        }
+    if (rc == CTL_OK && reply.body != NULL) {
+        rc = ctl_show(ctl, reply.body);
+        rc = rc == CTL_OK ? ctl_shard_check_applied(reply.body) : rc;
     }
     ctl_reply_release(&reply);
     return rc;
@@ -261,16 +337,18 @@ static int ctl_key_enable(struct ctl *ctl, char **args, int n_args)
 const struct ctl_command ctl_key_commands[] = {
     {"key add",
      "PRINCIPAL ROLE " KEY_RIGHTS_USAGE
-     " [--service] [--same-owner] [--credential-file FILE] [--if-missing]",
+     " [--service] [--same-owner] [--output FILE | --credential-file FILE] [--if-missing]",
      2, 2, CTL_OPERATOR, ctl_key_add,
      "Create an API key. ROLE is provider, gateway, platform, operator or auditor. The new secret "
-     "is shown once, unless KEYID.SECRET is read from FILE. A platform key takes scopes, and an "
+     "is shown once. --output writes KEYID.SECRET to a new private file instead, and only on "
+     "success; --credential-file reads it from a file. A platform key takes scopes, and an "
      "allowance "
      "such as EUR:500,USD:600: what its principal may move in a day without approval. With scopes, "
      "the default allowance is none. --service makes a key with scopes for a back end instead of a "
      "person. A date expires at its start, UTC. --same-owner confirms a further key for a name in "
-     "use, which by default expires with that owner's newest working key. A person's must name its "
-     "scopes.",
+     "use, which by default expires with that owner's newest working key. If the name has had "
+     "scopes, "
+     "a further key must name its own.",
      .shards = CTL_ALL_SHARDS},
     {"key set", "KEY_ID " KEY_RIGHTS_USAGE, 1, 1, CTL_OPERATOR, ctl_key_set,
      "Change a key's scopes, allowance or expiry. What is left out stays as it is.",

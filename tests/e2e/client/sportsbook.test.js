@@ -79,7 +79,7 @@ test('no result is abandoned over an obstacle that the operator can remove', asy
   const setKey = (disabled) => site.home.ok('operator', 'PATCH', `/v1/keys/${client.key.split('.')[0]}`, { disabled });
   const obstacles = [
     [() => setKey(true), () => setKey(false)],
-    [() => client.update({ ip_allow: ['192.0.2.0/24'] }), () => client.update({ ip_allow: [] })],
+    [() => client.update({ ip_allow: ['192.0.2.0/24'] }), () => client.update({ clear: ['ip_allow'] })],
     [() => client.update({ disabled: true }), () => client.update({ disabled: false })],
   ];
   for (const [n, [obstruct, remedy]] of obstacles.entries()) {

@@ -206,8 +206,11 @@ test('an operator reviews a person’s work, and cuts off their sign-on and keys
   await operator.see(/Asked to leave.*Until: 2099-06-30.*Missing win.*500\.00/, operator.card('Activity'));
   await operator.look('person');
   assert.match(readFileSync((await operator.download('CSV')).path, 'utf8'), /Paid by bank transfer/);
-  await operator.perform('Cut off');
-  assert.equal((await cluster.request(spare, 'GET', '/v1/whoami')).status, 401);
+  const confirm = await operator.prepare('Cut off');
+  await confirm.waitFor();
+  const late = await addStaff(cluster, 'anna', { scopes: ['read'], allowance: [] });
+  await operator.navigate(() => confirm.click());
+  for (const key of [spare, late]) assert.equal((await cluster.request(key, 'GET', '/v1/whoami')).status, 401);
   await anna.see('Your session has ended');
   anna.assertNoErrors(/status of 401/);
 

@@ -78,7 +78,7 @@ for (const [name, { settings, retries, prize, undoWin }] of Object.entries(PROTO
       ];
       await expectPostponed(client, owed, async () => {
         assert.equal(await staffOf(client).net(w), 97);
-        await client.update({ dialect: client.dialect, ip_allow: [], disabled: false });
+        await client.update({ dialect: client.dialect, clear: ['ip_allow'], disabled: false });
       });
       assert.equal(await staffOf(client).net(w), 114);
     }

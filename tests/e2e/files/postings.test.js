@@ -72,7 +72,7 @@ test('PostgreSQL gets all four postings', async () => {
 
 test('the exports of a settle, its late win and a lent fee sum to the balance', async () => {
   await cluster.addPlayer('bob');
-  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { max_win: [] });
+  await cluster.ok('operator', 'PATCH', '/v1/providers/demo', { clear: ['max_win'] });
   const bob = { player: 'bob', currency: 'EUR' };
   await play('bets', 'free', { ...bob, amount: '0', kind: 'freespin' });
   await post('platform', 'rounds/r/settle', { ...bob, id: 'm', provider: 'demo', amount: '20', reason: 'lost' });

@@ -126,6 +126,7 @@ export const SITUATIONS = {
     from: ({ events }) => ({ path: events[0].id }),
   },
   createKey: { needs: { service: { scopes: ['read'] } } },
+  disableAllKeys: { given: [post('operator', 'keys', { key: '@', principal: '@', role: 'auditor' })], from: ({ principal }) => ({ principal }) },
   updateKey: { given: [post('operator', 'keys', { key: '@', principal: '@', role: 'platform', scopes: ['players'], allowance: euros('5'), expires_at: '2998-01-01T00:00:00Z' })] },
   updateShard: { given: [({ peer }) => peer], from: (endpoints) => ({ path: 's2', endpoints, weight: 0 }) },
   addShard: { given: [(twin) => twin], from: ({ peer, url }) => ({ id: 's2', endpoints: peer, home_endpoints: url }), refused: 'already_exists' },

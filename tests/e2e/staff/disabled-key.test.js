@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { startShards } from '../support/shards.js';
+import { waitFor } from '../support/util.js';
 import { balance, correction, hire, outcome, read } from './desk.js';
 
 const site = await startShards(2, { nodes: 1 });
@@ -45,29 +46,24 @@ test('the events of a player with the key’s name hide nothing', async () => {
   assert.equal(outcome(await boss.approve(stolen)), 'requester_disabled');
 });
 
-/** The home shard may have an unallocated payment of the player, which the approver is told first. */
-async function approveUnchecked(approval) {
+/** @param {string} approval The approver may first be told that the home shard's payments are unchecked. */
+async function approveAtS2(approval) {
   const approve = (seen) => s2.nodes[0].request(boss.credential, 'POST', `/v1/approvals/${approval}/approve`, { reason: 'r', seen });
-  const { body } = await approve();
-  assert.deepEqual(body.notices.map(({ code }) => code), ['unchecked']);
-  return approve(body.seen);
+  const first = await approve();
+  return first.body.seen ? approve(first.body.seen) : first;
 }
 
-test('another shard approves while the home shard does not answer', async (t) => {
-  const clerk = await hire(home, '100');
-  await site.addPlayer('al', 's2');
-  const approval = await clerk.ask('corrections', correction('al', '200'));
-  home.nodes[0].process.kill('SIGSTOP');
-  t.after(() => home.nodes[0].process.kill('SIGCONT'));
-  const response = await approveUnchecked(approval);
-  assert.equal(response.body.status, 'approved', response.text);
-});
-
-test('another shard approves while the home shard is down', async () => {
-  const clerk = await hire(home, '100');
-  await site.addPlayer('ann', 's2');
-  const approval = await clerk.ask('corrections', correction('ann', '200'));
-  await home.nodes[0].kill();
-  const response = await approveUnchecked(approval);
-  assert.equal(response.body.status, 'approved', response.text);
-});
+for (const [player, signal] of [['al', 'SIGSTOP'], ['ann', 'SIGKILL']]) {
+  test(`another shard approves nothing after a ${signal} of the home shard, which knows the key's past`, async () => {
+    const clerk = await hire(home, '100');
+    await site.addPlayer(player, 's2');
+    const stolen = await clerk.ask('corrections', correction(player, '9000'));
+    await revive(clerk);
+    if (signal === 'SIGKILL') await home.nodes[0].kill();
+    else home.nodes[0].process.kill(signal);
+    const response = await approveAtS2(stolen);
+    home.nodes[0].process?.kill('SIGCONT');
+    assert.equal(response.status, 503, response.text);
+    if (signal === 'SIGSTOP') await waitFor('the refusal', async () => outcome(await boss.approve(stolen)) === 'requester_disabled');
+  });
+}

@@ -185,7 +185,7 @@ static void wins_count_as_unpaid_and_bets_do_not(void **state)
     rig_send_text(r, "PATCH", "/v1/providers/demo", "{\"disabled\":true}");
     r->key = "provider";
     rig_post(r, "/v1/wins", ONE("w5", "alice"));
-    assert_status(r, 403);
+    assert_status(r, 503);
     expect_unpaid(r, 8);
     expect_metric(r, "florin_provider_request_seconds_count{provider=\"demo\"} 9");
 }

@@ -289,7 +289,7 @@ static void a_policy_names_who_may_come_from_where(void **state)
     r->key = "provider";
     rig_get(r, "/v1/players/alice/balances");
     assert_status(r, 200);
-    patch(r, "{\"ip_allow\":[]}");
+    patch(r, "{\"clear\":[\"ip_allow\"]}");
     r->key = "provider";
     rig_get(r, "/v1/players/alice/balances");
     assert_status(r, 200);
@@ -339,7 +339,7 @@ static void a_policy_names_currencies_and_what_a_shortfall_does(void **state)
     rig_post(r, "/v1/bets",
              "{\"id\":\"policy-b\",\"player\":\"alice\",\"currency\":\"EUR\",\"amount\":\"1\"}");
     assert_problem(r, 422, "currency_not_allowed");
-    patch(r, "{\"currencies\":[]}");
+    patch(r, "{\"clear\":[\"currencies\"]}");
     assert_string_equal(rig_text(r, "shortfall"), "reject"); /* what was not named stays */
 
     backend_create(&r->backend, COMMAND_PLAYER_CREATE, "spender", ROLE_NONE);

@@ -17,7 +17,7 @@ const ERASED = 'the player’s name, email address and other details, and the te
   'The balance must be zero.';
 
 const KEEP_RECORDS = 'A casino must often keep the name and the notes for years, and they cannot be brought back. ' +
-  'Before you erase them, have an operator save them with “florinctl player export”.';
+  'Before you erase them, have an operator save them with “florinctl player export --compliance-notes”.';
 
 const NOT_EMPTY = 'This account still has a balance, a debt or held money. Settle that first.';
 

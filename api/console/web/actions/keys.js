@@ -222,9 +222,9 @@ export const cutOff = (principal) => perform({
   async prepare() {
     const keys = (await allKeys()).filter((key) => key.principal === principal && !key.disabled);
     if (keys.length === 0) throw new Error('This person is already cut off.');
-    const [call, ...further] = keys.map(({ key }) => setDisabled(key, true));
+    const call = { method: 'POST', path: '/keys/disable-all', body: { principal } };
     const ids = keys.map(({ key }) => key).join(', ');
-    return { call, further, facts: [['Person', principal], ['Keys', ids]] };
+    return { call, facts: [['Person', principal], ['Keys', ids]] };
   },
   done: warnOfShards,
 });

@@ -144,6 +144,9 @@ static int write_list(struct document *d, const struct part *part)
         }
         json_array_foreach(pager.rows, i, row)
         {
+            if (ctl_is_true(row, "by_compliance") && !ctl_flag(d->ctl, "compliance-notes")) {
+                continue;
+            }
             if (part->after != NULL) {
                 write_row(d, row, &n_rows);
             } else if (pager.rc == CTL_OK) {
@@ -212,13 +215,38 @@ static int fill(struct ctl *ctl, const char *player, int fd, const char *name)
     return rc;
 }
 
+/* A key without scopes has every scope. */
+static int check_compliance(struct ctl *ctl)
+{
+    struct ctl_reply reply = {0};
+    int rc = ctl_call(ctl, "/v1/whoami", NULL, &reply);
+    const json_t *scopes = json_object_get(reply.body, "scopes");
+    bool is_granted = scopes == NULL;
+
+    for (size_t i = 0; i < json_array_size(scopes); i++) {
+        const char *scope = json_string_value(json_array_get(scopes, i));
+
+        is_granted |= scope != NULL && strcmp(scope, "compliance") == 0;
+    }
+    if (rc == CTL_OK && !is_granted) {
+        rc = ctl_fail(CTL_CREDENTIALS,
+                      "--compliance-notes needs the scope compliance, which this key lacks");
+    }
+    ctl_reply_release(&reply);
+    return rc;
+}
+
 static int export_player(struct ctl *ctl, char **args, int n_args)
 {
     const char *file = ctl_output_file(ctl);
     struct ctl_partial partial;
     struct fault fault;
+    int rc = ctl_flag(ctl, "compliance-notes") ? check_compliance(ctl) : CTL_OK;
 
     (void)n_args;
+    if (rc != CTL_OK) {
+        return rc;
+    }
     if (file == NULL && ctl_flag(ctl, "output")) {
         return fill(ctl, args[0], STDOUT_FILENO, "standard output");
     }
@@ -231,8 +259,7 @@ static int export_player(struct ctl *ctl, char **args, int n_args)
     if (ctl_partial_begin(&partial, file, &fault) != 0) {
         return ctl_fail(CTL_USAGE, "%s", fault.text);
     }
-    int rc = fill(ctl, args[0], partial.fd, partial.path);
-
+    rc = fill(ctl, args[0], partial.fd, partial.path);
     if (rc != CTL_OK) {
         ctl_partial_drop(&partial);
         return rc;
@@ -246,12 +273,14 @@ static int export_player(struct ctl *ctl, char **args, int n_args)
 }
 
 const struct ctl_command ctl_player_export_commands[] = {
-    {"player export", "PLAYER --output FILE [--force]", 1, 1, CTL_PLATFORM, export_player,
+    {"player export", "PLAYER --output FILE [--force] [--compliance-notes]", 1, 1, CTL_PLATFORM,
+     export_player,
      "Write a player's profile, balances, limits, linked accounts, notes, timeline, sessions, "
      "bonuses, free rounds, transactions and unallocated payments as one JSON document. It holds "
      "no password hash or "
      "token, and names each part that the key may not read. Any other failed read leaves no file. "
-     "--force replaces an existing file. --output - writes to standard output.",
+     "Notes that compliance wrote are left out, unless a key with that scope gives "
+     "--compliance-notes. --force replaces an existing file. --output - writes to standard output.",
      .shards = CTL_ALL_SHARDS},
     {0},
 };

@@ -83,7 +83,8 @@ export default [
 
   alike({ who: 'operator', shows: '"credential":' }, api('POST /v1/keys', { body: KEY }), ctl('key add @ platform')),
   alike(makes('keys/@', '"scopes":["read"]', key), api('PATCH /v1/keys/@', { body: { scopes: ['read'] } }), ctl('key set @ --scopes read')),
-  alike(makes('keys/@', '"disabled":true', key), ctl('key disable @'), ctl('key disable-all @')),
+  alike(makes('keys/@', '"disabled":true', key), ctl('key disable @'),
+    api('POST /v1/keys/disable-all', { body: { principal: '@' } }), ctl('key disable-all @')),
   ctl('key enable @', makes('keys/@', '"disabled":false', key, disable('keys'))),
   alike({ who: 'operator', shows: '"kind":"sso"' },
     api('POST /v1/sso/links', { body: { subject: 'id-@', principal: '@', role: 'auditor' } }), ctl('key link @ auditor id-@')),
