@@ -3,6 +3,9 @@
 // add(id, rate, send, more): the party sends `rate` transactions in five minutes of daytime, by calling
 // `send(n)` in each tick. `fail()` begins its outage, which must raise the alert in `raises`: [name,
 // severity, minutes]. With `when`, the party sends only "before" or only "during" its outage.
+// `labels` find an alert that names no principal. `ready()` is awaited before the first outage begins.
+// One rule adds up all deposits, so parties with `apart` are judged only with those of the same name,
+// and begin together. With `isBrief`, a party sends only from the night until its alert is due.
 import { generateKeyPairSync, randomUUID } from 'node:crypto';
 
 import * as adyen from '../support/providers/adyen.js';

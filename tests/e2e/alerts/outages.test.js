@@ -3,6 +3,9 @@
 // Time is stretched: in each tick every party sends real requests and every target is scraped, and the
 // tick counts as 30 s. Each outage has a party of its own, and SEED draws which of them begin together.
 // A node's own four minutes are not stretched, so a unit test has those.
+//
+// PARTS=partial,routes runs only those parts, of outages, honest, partial, routes and hosts.
+// ROUTES=Withdrawal limits the part `routes` to the operations whose names match.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -20,14 +23,21 @@ import { startShards } from '../support/shards.js';
 import { seededRandom, waitFor } from '../support/util.js';
 import { addHonestTraffic } from './honest.js';
 import { addOutages } from './outages.js';
+import { addPartialOutages } from './partial.js';
 import { evaluate, Recording, TICK_S, TICKS_PER_MINUTE } from './prometheus.js';
-import { createSenders } from './senders.js';
+import { addRouteOutages } from './routes.js';
+import { createSenders, metricsOf } from './senders.js';
 
 /** The minute at which each phase begins. In the last one, only gateways and games are back. */
 const AT = { day: 0, night: 20, morning: 28, outages: 40, firewall: 68, end: 80 };
 /** The minutes after AT.outages at which a party's outage may begin. */
 const DELAYS = [0, 4, 10];
 const NIGHT_SHARE = 0.25;
+const ALL_PARTS = ['outages', 'honest', 'partial', 'routes', 'hosts'];
+const PARTS = process.env.PARTS?.split(',') ?? ALL_PARTS;
+assert.deepEqual(PARTS.filter((part) => !ALL_PARTS.includes(part)), [], `the parts are ${ALL_PARTS}`);
+const has = (part) => PARTS.includes(part);
+const needs = (part) => ({ skip: !has(part) && `PARTS lacks ${part}` });
 
 const [idp, postgres] = await Promise.all([
   startIdentityProvider({ groups: { audit: { role: 'auditor' } }, people: { anna: ['audit'] } }),
@@ -39,16 +49,20 @@ const secret = newSecret();
 const receivers = await Promise.all([20, 21].map((offset) => startReceiver(home.basePort + offset, secret)));
 const random = seededRandom(process.env.SEED ?? 1);
 const parties = [];
-const add = (id, rate, send, more) =>
-  parties.push({ id, rate, send, ...more, begins: parties.find((party) => party.id === id)?.begins ?? AT.outages + random.pick(DELAYS) });
+function add(id, rate, send, more = {}) {
+  const together = parties.find((party) => party.id === id || (more.apart && party.apart === more.apart));
+  parties.push({ id, rate, send, ...more, begins: together?.begins ?? AT.outages + (more.isBrief ? 0 : random.pick(DELAYS)) });
+}
 const senders = await createSenders(site);
-await addHonestTraffic(senders, add, site);
-const stopStandIns = await addOutages(senders, add, site);
+if (has('honest')) await addHonestTraffic(senders, add, site);
+const standIns = [has('outages') && await addOutages(senders, add, site)];
+if (has('partial')) await addPartialOutages(senders, add, site);
+standIns.push(has('routes') && await addRouteOutages(senders, add, site, RegExp(process.env.ROUTES ?? '.')));
 const { client: tested } = await senders.game('tested', 'beexar');
 const children = [];
 after(async () => {
   for (const child of children) child.kill('SIGKILL');
-  stopStandIns();
+  for (const stop of standIns.filter(Boolean)) stop();
   await Promise.all([idp.stop(), postgres.stop(), site.stop(), ...receivers.map((receiver) => receiver.stop())]);
 });
 
@@ -97,7 +111,7 @@ let nodeWithoutReports;
 
 /** A healthy node indexes its reports in real time, which is too slow for stretched time. */
 const scrapeNode = (node) => waitFor('the metrics', async () => {
-  const { text } = await node.request('operator', 'GET', '/metrics');
+  const text = await metricsOf(node);
   return /^florin_up 1/m.test(text) && (node === nodeWithoutReports ? text : text.replace(/^florin_reports_seq .*/m, ''));
 });
 
@@ -119,6 +133,7 @@ async function scrape() {
 }
 
 function shareOf(party, phase) {
+  if (party.isBrief && (phase === 'day' || recording.ticks > (party.begins + 20) * TICKS_PER_MINUTE)) return 0;
   if (phase === 'firewall') return party.isCasino ? 1 : 0;
   const when = recording.ticks < party.begins * TICKS_PER_MINUTE ? 'before' : 'during';
   if ((party.when ?? when) !== when || !(party.phases?.includes(phase) ?? true)) return 0;
@@ -174,24 +189,38 @@ await play('day', AT.night, (tick) => tick === 10 && home.ctlOk('provider', 'tes
 await play('night', AT.morning);
 await play('morning', AT.outages - 1, restartInTurn);
 await play('morning', AT.outages, () => idp.signOn(home.nodes[0].url, 'anna'));
+await Promise.all(parties.map((party) => party.ready?.()));
 await beginOutages();
 await play('outages', AT.firewall, () => send(home.nodes[0].url, 'POST', '/v1/sso/start', { body: { redirect_uri: 'http://127.0.0.1/console/' } }));
 await play('firewall', AT.end);
 
-const alerts = await evaluate(recording.input(), AT.end);
+const aparts = new Map(parties.map((party) => [party.id, party.apart]));
+const apartOf = (series) => aparts.get(/\b(?:principal|provider)="(.*?)"/.exec(series)?.[1]);
+
+/** The alerts about the parties with this `apart`. Those without one have all other alerts too. */
+async function alertsOf(apart) {
+  const isKept = (series) => apartOf(series) === apart || /^(up|florin_(up|build_info|principals_failing))\{/.test(series);
+  const raised = await evaluate(recording.filter(isKept).input(), AT.end);
+  return raised.filter(({ principal, provider }) => !apart || (principal ?? provider));
+}
+
+const alerts = (await Array.fromAsync(new Set([undefined, ...parties.map((party) => party.apart)]), alertsOf)).flat();
 const having = (labels, list = alerts) => list.filter((alert) => Object.entries(labels).every(([name, value]) => alert[name] === value));
 const about = (id) => alerts.filter(({ principal, provider }) => (principal ?? provider) === id);
 const before = (minute, list) => list.filter((alert) => alert.minute < minute);
 
 function assertRaised(t, list, [alertname, severity, minutes], from = AT.outages) {
-  const [first] = having({ alertname, severity }, list).sort((a, b) => a.minute - b.minute);
-  assert.ok(first?.minute >= from && first.minute <= from + minutes, `expected ${alertname}, and got ${JSON.stringify(list)}`);
-  t.diagnostic(`${severity} after ${first.minute - from} minutes`);
+  const [first] = having(alertname ? { alertname, severity } : {}, list).sort((a, b) => a.minute - b.minute);
+  assert.ok(first?.minute >= from && first.minute <= from + minutes, `expected ${alertname ?? 'an alert'}, and got ${JSON.stringify(list)}`);
+  t.diagnostic(`${first.alertname} ${first.severity} after ${first.minute - from} minutes`);
 }
 
 const failing = parties.filter((party) => party.raises);
-for (const { id, raises, begins } of failing) {
-  test(`the outage of ${id} raises ${raises[0]}`, (t) => assertRaised(t, about(id), raises, begins));
+for (const { id, raises, begins, labels, unexpected = [] } of failing) {
+  test(`the outage of ${id} raises ${raises[0] ?? 'an alert'}`, (t) => {
+    assert.deepEqual([...unexpected], [], 'requests that were meant to succeed');
+    assertRaised(t, labels ? having(labels) : about(id), raises, begins);
+  });
 }
 
 for (const [outage, labels, raises] of [
@@ -202,16 +231,16 @@ for (const [outage, labels, raises] of [
   ['HAProxy is down', { instance: 'proxy-1' }, ['FlorinProxyDown', 'page', 1]],
   ['the reports lag', { instance: 's2-3' }, ['FlorinReportsLagging', 'warn', 16]],
 ]) {
-  test(`${outage}, which raises ${raises[0]}`, (t) => assertRaised(t, having(labels), raises));
+  test(`${outage}, which raises ${raises[0]}`, needs('hosts'), (t) => assertRaised(t, having(labels), raises));
 }
 
-test('a firewall that stops all providers pages for the busy one, and for all together', (t) => {
+test('a firewall that stops all providers pages for the busy one, and for all together', needs('honest'), (t) => {
   for (const list of [about('steady'), having({ role: 'provider', principal: undefined })]) {
     assertRaised(t, list, ['FlorinPrincipalStopped', 'page', 11], AT.firewall);
   }
 });
 
-test('a node or a shard that is not scraped raises FlorinUnwatched', async (t) => {
+test('a node or a shard that is not scraped raises FlorinUnwatched', needs('hosts'), async (t) => {
   for (const [missing, labels] of [['instance="home-2"', { cluster: 'home' }], ['cluster="s2"', { remote_shard: 's2' }]]) {
     const raised = await evaluate(recording.filter((series, minute) => minute < 8 && !series.includes(missing)).input(), 7);
     assertRaised(t, having(labels, raised), ['FlorinUnwatched', 'warn', 6], 0);
@@ -221,10 +250,10 @@ test('a node or a shard that is not scraped raises FlorinUnwatched', async (t) =
 
 test('a day, a night and a rolling restart page nobody, in a site without history', () => {
   assert.deepEqual(before(AT.outages, having({ severity: 'page' })), []);
-  assert.deepEqual(before(AT.outages, alerts).filter(({ alertname }) => /Principal|Lagging|SignOn/.test(alertname)), []);
+  assert.deepEqual(before(AT.outages, alerts).filter(({ alertname }) => /Principal|Flow|Bulk|Allowance|Lagging|SignOn/.test(alertname)), []);
 });
 
-test('a dialect that answers 500 to ask for a retry is no internal error', () => {
+test('a dialect that answers 500 to ask for a retry is no internal error', needs('outages'), () => {
   assert.ok([...recording.series.keys()].some((series) => /route="\/p\/.*status="500"/.test(series)));
   assert.deepEqual(having({ alertname: 'FlorinInternalErrors' }), []);
 });
@@ -241,15 +270,15 @@ test('a healthy export and publisher, and a publisher that has moved, raise noth
   assert.deepEqual([{ export: 'warehouse' }, { publisher: 'healthy' }, { publisher: 'moving' }].flatMap((labels) => having(labels)), []);
 });
 
-test('an upgrade from 1.2.0, and going back to it, raise nothing', async () => {
+test('an upgrade from 1.2.0, and going back to it, raise nothing', needs('hosts'), async () => {
   // One node after another: the upgrade begins in minute 2, and the way back in minute 32.
   const isUpgraded = (series, minute) => {
     const [, shard, node] = /instance="(home|s2)-(\d)"/.exec(series);
     const delay = (Number(node) + (shard === 's2' ? 3 : 0)) / 2;
     return minute >= 2 + delay && minute < 32 + delay;
   };
-  const isNew = (series) => /^florin_(bookings_total|principals?_failing|held_win_\w+)\{/.test(series);
-  const mixed = recording.filter((series, minute) => !isNew(series) || isUpgraded(series, minute));
+  const isNew = (series) => /^florin_(bookings_total|flow_transactions_total|principals?_(failing|streak|unprotected_players)|held_win_\w+)\{/.test(series);
+  const mixed = recording.filter((series, minute) => apartOf(series) === undefined && (!isNew(series) || isUpgraded(series, minute)));
   const raised = await evaluate(mixed.input(), AT.outages + 16);
   assert.deepEqual(raised.filter(({ alertname }) => /Principal/.test(alertname)), []);
 });

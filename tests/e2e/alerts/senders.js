@@ -1,4 +1,4 @@
-// Providers, gateways and platforms that send real requests to two shards, for outages.js and honest.js.
+// Providers, gateways and platforms that send real requests to two shards, for the parties of outages.test.js.
 //
 // A sender keeps its connection to one node, as behind a proxy that prefers its own node. A batch goes
 // to each node in turn.
@@ -12,10 +12,11 @@ export const PLAYERS = Array.from({ length: 12 }, (_, i) => `${i % 2 ? 'home' : 
 const WALLETS = 8;
 
 export const each = (one) => (n) => Promise.all(Array.from({ length: n }, () => one()));
+export const metricsOf = async (node) => (await node.request('operator', 'GET', '/metrics')).text;
 export const money = (player, more) => ({ id: randomUUID(), player, currency: 'EUR', amount: '0.01', ...more });
 
 /** Returns the list's next element at each call. */
-function inTurn(list) {
+export function inTurn(list) {
   let turn = 0;
   return () => list[turn++ % list.length];
 }
@@ -42,12 +43,13 @@ export async function createSenders(site) {
   async function native(id, role = 'provider', rights = {}) {
     if (role !== 'platform') await operate('POST', `${role}s`, { id, ...(role === 'provider' && { require_session: false }) });
     const { key, credential } = await operate('POST', 'keys', { principal: id, role, ...rights });
-    const [own, player] = [front(), inTurn(PLAYERS)];
+    const [own, player, anyNode] = [front(), inTurn(PLAYERS), inTurn(site.nodes)];
     const post = (path, body, secret = credential) => own.running[0].request(secret, 'POST', `/v1/${path}`, body);
     const self = {
       change: {},
       player,
       post,
+      request: (method, path, body, node = own.running[0]) => orNext(node).request(credential, method, path, body),
       money: (more) => money(player(), { ...self.change, ...more }),
       bet: (more) => post('bets', self.money(more)),
       rollBack: (who, original) => post('rollbacks', { id: `R${original}`, player: who, currency: 'EUR', original }),
@@ -56,6 +58,7 @@ export async function createSenders(site) {
       batch: (n) => self.send(self.items(n, 'bet')),
       play: (steps, who = player()) => post('plays', { player: who, currency: 'EUR', steps }),
       junk: () => post('bets', money(player()), `${key}.${'0'.repeat(64)}`),
+      junkInTurn: () => orNext(anyNode()).request(`${key}.${'0'.repeat(64)}`, 'POST', '/v1/bets', money(player())),
       update: (body) => operate('PATCH', `${role}s/${id}`, body),
       disableKey: () => operate('PATCH', `keys/${key}`, { disabled: true }),
     };
