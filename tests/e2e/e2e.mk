@@ -41,7 +41,7 @@ E2E_CONSOLE := $(patsubst %,tests/e2e/console/%.test.js,bulk compliance currenci
     held-stakes level-10 missing-wins paid-once payments person preview stops versions)
 
 # Each of these takes several times the CPU time of an ordinary file. `make e2e ONLY=` runs them too.
-E2E_LONG := $(patsubst %,tests/e2e/%.test.js,alerts/outages analysis/totals \
+E2E_LONG := $(patsubst %,tests/e2e/%.test.js,alerts/outages alerts/year analysis/totals \
     $(addprefix archive/,mishaps room s3 years) dev/florin-dev \
     files/safeguards files/workbook full-store $(addprefix large-store/,held-log hold lost-sender) \
     proxy-file repeated-updates $(addprefix reports/,due-diligence property rebuild threads) \

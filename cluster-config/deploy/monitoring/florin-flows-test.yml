@@ -80,7 +80,8 @@ tests:
       - {series: 'florin_build_info{instance="n1"}', values: '1x90'}
       - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+60x59 3600x30'}
       - {series: 'florin_principal_failing{principal="p1",role="provider",sign="players"}', values: '_x60 1x3 stale _x3 1x3 stale _x3 1x3 stale _x3 1x3 stale'}
-      - {series: 'florin_principal_failing{principal="p1",role="provider",sign="streak"}', values: '_x64 1x3 stale _x3 1x3 stale _x3 1x3 stale _x3 1x3'}
+      - {series: 'florin_principal_streak{principal="p1",role="provider"}', values: '_x64 20x26'}
+      - {series: 'florin_transactions_total{principal="p1",role="provider",result="refused"}', values: '0x59 5+5x30'}
     alert_rule_test:
       - eval_time: 86m
         alertname: FlorinPrincipalRefused
@@ -99,6 +100,7 @@ tests:
   # No node is scraped for ten minutes, when a provider has been stopped for two hours.
   - interval: 1m
     input_series:
+      - {series: 'up{job="florin",instance="n1"}', values: '1x180 0x9 1x40'}
       - {series: 'florin_principals_failing{instance="n1"}', values: '0x180 stale _x9 0x40'}
       - {series: 'florin_build_info{instance="n1"}', values: '1x180 stale _x9 1x40'}
       - {series: 'florin_bookings_total{principal="p1",role="provider",flow="bet"}', values: '0+300x59 18000x120 stale'}

@@ -33,6 +33,8 @@ const AT = { day: 0, night: 20, morning: 28, outages: 40, firewall: 68, end: 80 
 /** The minutes after AT.outages at which a party's outage may begin. */
 const DELAYS = [0, 4, 10];
 const NIGHT_SHARE = 0.25;
+/** With more connections than threads, a node closes idle ones. */
+const PARTIES_AT_ONCE = 24;
 const ALL_PARTS = ['outages', 'honest', 'partial', 'routes', 'hosts'];
 const PARTS = process.env.PARTS?.split(',') ?? ALL_PARTS;
 assert.deepEqual(PARTS.filter((part) => !ALL_PARTS.includes(part)), [], `the parts are ${ALL_PARTS}`);
@@ -145,10 +147,13 @@ async function play(phase, until, meanwhile) {
   for (let tick = 0; recording.ticks < until * TICKS_PER_MINUTE; tick++) {
     await meanwhile?.(tick);
     await Promise.all(parties.map((party) => recording.ticks === party.begins * TICKS_PER_MINUTE && party.fail?.()));
-    await Promise.all(parties.map((party) => {
-      const due = (party.owed ?? 0) + (shareOf(party, phase) * party.rate) / (5 * TICKS_PER_MINUTE);
-      party.owed = due % 1;
-      return due >= 1 && party.send(Math.floor(due));
+    const waiting = parties.values();
+    await Promise.all(Array.from({ length: PARTIES_AT_ONCE }, async () => {
+      for (const party of waiting) {
+        const due = (party.owed ?? 0) + (shareOf(party, phase) * party.rate) / (5 * TICKS_PER_MINUTE);
+        party.owed = due % 1;
+        if (due >= 1) await party.send(Math.floor(due));
+      }
     }));
     await scrape();
   }

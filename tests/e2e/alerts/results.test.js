@@ -100,6 +100,35 @@ test("the doctor names a live provider's wrong secret after twenty requests, unt
   assert.deepEqual(await findings(), []);
 });
 
+test("the nodes' streaks add up, and one booking on another node ends the failure", async () => {
+  const key = await newKey('quiet', 'provider');
+  for (let i = 0; i < 20; i++) {
+    if (i === 19) assert.equal((await recentOf('quiet')).failure, undefined);
+    await site.nodes[i % 3].request(wrong(key), 'POST', '/v1/bets', bet());
+  }
+  await waitFor('the verdict', async () => (await recentOf('quiet')).failure === 'bad_credentials');
+  for (let i = 0; i < 20; i++) await first.request(wrong(key), 'POST', '/v1/bets', bet());
+  await site.nodes[3].request(key, 'POST', '/v1/bets', bet());
+  await waitFor('the end of the verdict', async () => (await recentOf('quiet')).failure === undefined);
+});
+
+test("a platform's 400 is refused, and five players' refused exclusions are a failure until they succeed", async () => {
+  const key = await newKey('care', 'platform', { scopes: ['players'], service: true });
+  const players = Array.from({ length: 5 }, (_, i) => `at-risk-${i}`);
+  const update = (i, body) => site.nodes[i % 3].request(key, 'PATCH', `/v1/players/${players[i]}`, body);
+  await Promise.all(players.map((id) => home.addPlayer(id)));
+  for (const i of players.keys()) assert.equal((await update(i, { reminder_s: 'often' })).status, 400);
+  assert.deepEqual(await resultsOf('care'), [0, 0, 5, 0]);
+
+  for (const i of players.keys()) {
+    assert.equal((await recentOf('care')).failure, undefined);
+    assert.equal((await update(i, i % 2 ? { status: 'self-excluded' } : { limits: [{ kind: 'loss' }] })).status, 400);
+  }
+  assert.match((await findings()).map(({ text, remedy }) => `${text} ${remedy}`).join(), /platform care is failing with protection_refused.*can still bet/);
+  assert.equal((await update(1, { status: 'self_excluded' })).status, 200);
+  assert.equal((await recentOf('care')).failure, undefined);
+});
+
 for (const [cause, spoil] of [
   ['wrong', wrong],
   ['disabled', async (key) => (await home.ok('operator', 'PATCH', `/v1/keys/${key.split('.')[0]}`, { disabled: true }), key)],
@@ -143,6 +172,24 @@ test('the gauge of held wins finds the oldest behind several pages, until staff 
   await home.ok('platform', 'POST', `/v1/transactions/${oldest.id}/void`, { provider: 'jackpots', reason: 'malfunction' });
   await oldestIs((await s2.ok(key, 'GET', '/v1/transactions/j0')).at);
   assert.doesNotMatch(await metricsOf(s2.nodes[0]), /florin_bookings_total\{principal="jackpots"/);
+});
+
+test('each flow counts its results, and a player who retries counts once', async () => {
+  const key = await newKey('flows', 'provider');
+  await home.ok('operator', 'PATCH', '/v1/providers/flows', { max_win: [{ currency: 'EUR', amount: '1' }] });
+  const post = (path, body) => first.request(key, 'POST', `/v1/${path}`, body);
+  const rollBack = (original) => post('rollbacks', bet({ amount: undefined, original }));
+  await waitFor('the policy', async () => (await post('wins', bet({ amount: '2', dry_run: true }))).body.held);
+  const placed = bet();
+  for (const body of [placed, placed, bet({ amount: '5000' }), ...['nobody', 'nobody', 'other'].map((player) => bet({ player }))]) await post('bets', body);
+  await post('batches', { transactions: [bet({ type: 'win' }), bet({ type: 'win', amount: '2' })] });
+  for (const original of [placed.id, 'unknown']) await rollBack(original);
+  await post('rounds/r1/close', {});
+  const lines = (await metricsOf(first)).matchAll(/^florin_flow_transactions_total\{principal="flows",role="provider",flow="(.*)",result="(\w+)"\} (\d+)/gm);
+  assert.deepEqual([...lines].map((line) => line.slice(1).join(' ')), [
+    'bet booked 1', 'bet refused 2', 'win booked 1', 'win held 1', '/v1/batches booked 1', 'rollback booked 1', 'rollback tombstone 1',
+    '/v1/rounds/{round}/close refused 1',
+  ]);
 });
 
 test('the counts say that a node has started in their 15 minutes', async () => {

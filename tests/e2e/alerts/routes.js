@@ -91,11 +91,7 @@ export const REQUESTS = {
 
   createPlayer: () => ({ body: { id: randomUUID() } }),
   updatePlayer: (c) => ({ ids: [c.player], body: { metadata: { visit: randomUUID() } } }),
-  async requestReturn(c) {
-    const player = await c.made('players', { id: randomUUID(), rule_set: 'returning' });
-    await c.send('PATCH', `/v1/players/${player}`, { status: 'self_excluded', until: new Date(Date.now() + 400 * 86_400_000).toISOString() });
-    return { ids: [player], body: {} };
-  },
+  requestReturn: (c) => ({ ids: [c.player], body: {} }),
   setLabel: (c) => ({ ids: [c.player], body: { name: 'tier', value: 'gold', since: new Date().toISOString() } }),
   addNote: (c) => ({ ids: [c.player], body: { id: randomUUID(), text: 'Called' } }),
   setPassword: (c) => ({ ids: [c.player], body: { password: PASSWORD } }),
@@ -116,14 +112,14 @@ export const REQUESTS = {
   cancelGrant: async (c) => ({ ids: [await c.made('grants', grant(c))], query: `?provider=${STUDIO}` }),
 };
 
-/** A new password ends its player's sessions, so those two routes have players of their own. */
+/** Some routes have players of their own: a new password ends sessions, and pending withdrawals have a limit. */
 async function addPlayers(site) {
   const add = async (prefix) => {
-    const ids = Array.from({ length: 14 }, (_, i) => `${prefix}-${i}`);
+    const ids = Array.from({ length: 26 }, (_, i) => `${prefix}-${i}`);
     await Promise.all(ids.map((id, i) => site.addPlayer(id, i % 2 ? 'home' : 's2', '1000')));
     return ids;
   };
-  const players = { others: await add('regular'), setPassword: await add('forgetful'), logIn: await add('visitor') };
+  const players = { others: await add('regular'), payees: await add('payee'), setPassword: await add('forgetful'), logIn: await add('visitor') };
   for (const id of players.logIn) await site.home.ok('platform', 'POST', `/v1/players/${id}/password`, { password: PASSWORD });
   return players;
 }
@@ -134,10 +130,10 @@ async function addParty({ native }, add, route, every, players) {
   const id = `${operationId}-${role}-${every === 1 ? 'all' : 'third'}`;
   const scopes = [...new Set(['players', 'sessions', ...route.scopes])];
   const self = await native(id, role, role === 'platform' ? { scopes, service: true } : {});
-  const [player, gateway] = [inTurn(players[operationId] ?? players.others), role === 'gateway' ? id : BANK];
+  const [player, gateway] = [inTurn(players[/Withdrawal/.test(operationId) ? 'payees' : operationId] ?? players.others), role === 'gateway' ? id : BANK];
   const send = async (...request) => {
     const { status, body } = await self.request(...request);
-    if (status >= 400 && status < 500) self.unexpected.add(`${request[0]} ${path}: ${body.code}: ${body.detail}`);
+    if (status >= 400 && status < 500) self.unexpected.add(`${body.status} ${body.code}`);
     return body;
   };
   const made = async (to, body) => (await send('POST', `/v1/${to}`, body)).id;
@@ -146,16 +142,17 @@ async function addParty({ native }, add, route, every, players) {
 
   add(id, 20, each(async () => {
     const fails = self.isBroken && sent++ % every === 0;
-    const { ids = [], body, query = '' } = await REQUESTS[operationId]({ player: player(), gateway, made, send });
+    const { ids = [], body, query = '' } = await REQUESTS[operationId]({ player: player(), gateway, made });
     const target = path.replace(/{\w+}/g, () => ids.shift());
     if (!fails) return send(method, target + query, body);
     return self.request(method, body ? target : `${target}?misspelt=1`, body && { ...body, misspelt: 1 });
   }), { fail: () => (self.isBroken = true), raises: [undefined, undefined, 20], unexpected: self.unexpected, apart: 'routes', isBrief: true });
 
+  const otherPlayer = inTurn(players.others);
   const otherWork = {
-    provider: () => self.post('bets', money(players.others[0])),
-    gateway: () => self.post(operationId === 'deposit' ? 'withdrawals' : 'deposits', money(players.others[1], { gateway })),
-    platform: () => self.post(...(operationId === 'createPlayer' ? ['sessions', session({ player: players.others[2] })] : ['players', { id: randomUUID() }])),
+    provider: () => self.post('bets', money(otherPlayer())),
+    gateway: () => self.post(operationId === 'deposit' ? 'withdrawals' : 'deposits', money(otherPlayer(), { gateway })),
+    platform: () => self.post(...(operationId === 'createPlayer' ? ['sessions', session({ player: otherPlayer() })] : ['players', { id: randomUUID() }])),
   };
   add(id, 5, each(otherWork[role]), { apart: 'routes', isBrief: true });
 }
@@ -164,7 +161,6 @@ async function addParty({ native }, add, route, every, players) {
 export async function addRouteOutages(senders, add, site, only = /./) {
   const standIn = await new ROUNDS_STAND_INS.beexar(new ALL_GAMES.beexar.Client(senders.front(), STUDIO)).start();
   const players = await addPlayers(site);
-  await site.home.ok('operator', 'POST', '/v1/rule-sets', { id: 'returning', return_wait_s: 86_400 });
   for (const route of writingRoutes().filter((each) => !reasonFor(each) && only.test(each.operationId))) {
     for (const every of [1, 3]) await addParty(senders, add, route, every, players);
   }

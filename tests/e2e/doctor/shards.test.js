@@ -54,7 +54,7 @@ test("another shard's voter is frozen", async (t) => {
 test('a shard that is down', async () => {
   await Promise.all(s2.nodes.map((node) => node.stop()));
   await finds(home, [/^problem shard s2: the shard's status is down/, /^unchecked node s2: all nodes/, /^problem reports/,
-    /^unchecked loss -: .* on shard s2/], {
+    /^unchecked loss -: .* on shard s2/, /^unchecked held-wins/], {
     usual: RegExp(`${usual.source}|^unchecked endpoint`),
   });
 });

@@ -24,17 +24,24 @@ test('a single voter, a low feature level, and no node with reports', async (t) 
   await finds(cluster, [/^problem reports -: no node answers reports: .*reports_disabled/], { usual });
 });
 
-test('a win that has been held for a day', async (t) => {
+test('held wins are counted and added up at once, over several pages and currencies', async (t) => {
   const cluster = await startCluster({ nodes: 1 });
   t.after(() => cluster.stop());
-  let hours;
-  const proxy = await startProxy(t, cluster.nodes[0], () => {}, (text) =>
-    text.replace(/^(florin_held_win_oldest_timestamp_seconds) 0$/m, `$1 ${Math.floor(Date.now() / 1000) - hours * 3600}`));
-  const held = async () => (await doctor(cluster, '--endpoint', proxy)).findings.filter(({ check }) => check === 'held-wins');
-  hours = 23;
+  const held = async () => (await doctor(cluster)).findings.filter(({ check }) => check === 'held-wins').map(({ severity, text }) => `${severity}: ${text}`);
+  const win = (id, amount, currency = 'EUR') => ({ id, player: 'alice', currency, amount });
+  await cluster.addPlayer('alice');
+  await cluster.ctlOk('currency', 'add', 'USD', 2);
+  await cluster.ctlOk('stop', 'wins', '--all', '--reason', 'Bug');
   assert.deepEqual(await held(), []);
-  hours = 25;
-  assert.deepEqual((await held()).map(({ severity, text }) => [severity, text]), [['warning', 'a win has been held for over a day']]);
+
+  const { at } = await cluster.ok('provider', 'POST', '/v1/wins', win('first', '7.25', 'USD'));
+  assert.deepEqual(await held(), [`warning: 1 win is held, for 7.25 USD, since ${at}`]);
+  for (const batch of ['a', 'b']) {
+    const transactions = Array.from({ length: 550 }, (_, i) => ({ type: 'win', ...win(batch + i, '1.5') }));
+    await cluster.ok('provider', 'POST', '/v1/batches', { transactions });
+  }
+  await cluster.ok('platform', 'POST', '/v1/transactions/a0/void', { provider: 'demo', reason: 'Bug' });
+  assert.deepEqual(await held(), [`warning: 1100 wins are held, for 1648.50000 EUR and 7.25 USD, since ${at}`]);
 });
 
 test('the certificate that a proxy serves, and the peer certificate', async (t) => {

@@ -16,6 +16,7 @@ const CAUSES = {
   stale_signature: 'Its clock is wrong',
   forbidden: 'Disabled, or not allowed from its address',
   rolled_back: 'It rolls back its bets',
+  protection_refused: 'Self-exclusions or limits are refused, so those players can still bet',
   rate_limited: 'Above its rate limit',
   ignored: 'Only events that move no money',
   unallocated: 'Payments for no known player',

@@ -25,6 +25,7 @@
  *    losses_unanswered  the shards that `losses` lacks
  *    proposals          of history.h; read only if a currency has no max_loss
  *    transactions       `recent` of GET /v1/request-counts, from all nodes
+ *    held               of held.h, with `complete` if the list was read to its end
  *    errors             why a list is missing, and under "reports" why no node answered a report
  *
  * A member is absent if it could not be read. */
