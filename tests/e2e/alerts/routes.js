@@ -34,7 +34,7 @@ export const REASONS = {
   ],
   'An operator runs the command, and reads the error': [
     'createCurrency', 'updateCurrency', 'createRuleSet', 'createProvider', 'updateProvider', 'createGateway', 'updateGateway',
-    'createGameWeights', 'createKey', 'updateKey', 'linkSubject', 'addMember', 'removeMember', 'promoteMember', 'demoteMember',
+    'createGameWeights', 'createKey', 'updateKey', 'disableAllKeys', 'linkSubject', 'addMember', 'removeMember', 'promoteMember', 'demoteMember',
     'transferLeadership', 'upgradeCluster', 'openCluster', 'confirmClock', 'resetClock', 'reencryptSecrets', 'addShard', 'repairShards',
     'updateShard', 'verifyLedger', 'digestTables', 'importPlayers', 'importTransactions',
   ],

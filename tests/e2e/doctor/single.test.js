@@ -10,7 +10,7 @@ import { createServer } from 'node:tls';
 import { createCluster, startCluster } from '../support/cluster.js';
 import { addHmacKey } from '../support/secrets.js';
 import { run } from '../support/util.js';
-import { doctor, finds, restart, startProxy } from './support.js';
+import { doctor, finds, restart } from './support.js';
 
 const usual = /^warning (quorum|archive|ceiling|provider) /;
 
