@@ -38,6 +38,7 @@ start() { # UNIT
 }
 
 case "${0##*/} $1" in
+"florinctl key") exec "${new:?}/florinctl" "$@" ;; # the previous release lacks `key add --output`
 florind* | florinctl*) exec "$host/package/${0##*/}" "$@" ;;
 "apt-get install") ln -sfn "${new:?}" "$host/package" ;;
 "systemctl start") start "$last" ;;
