@@ -24,6 +24,7 @@ struct sink {
     struct bytes text, scratch;
     struct ctl_progress progress;
     uint64_t exported;
+    int64_t rates_read_s; /* Unix time; 0: not yet */
     bool has_own_sslmode; /* the user has set PGSSLMODE */
 };
 

@@ -1,5 +1,5 @@
-/* `export --totals`: keeps the sums of the ledger's figures, and the players' labels, in
- * PostgreSQL.
+/* `export --totals`: keeps the sums of the ledger's figures, the players' labels and the
+ * exchange rates in PostgreSQL.
  *
  * This file only carries pages from the cluster to the functions of totals.sql. Each of those adds
  * a page in one transaction, and only at the stored position. So a page counts once, despite a
@@ -11,9 +11,13 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "cluster-config/ctl/client/pager.h"
+#include "statemachine/base/alloc.h"
+
 enum {
     /* Raise it with each change of totals.sql, which an exporter then runs again. */
-    SQL_VERSION = 1,
+    SQL_VERSION = 2,
+    RATES_EVERY_S = 60,
     FIGURES_PAGE = 500, /* of GET /v1/ledger/figures */
 };
 
@@ -219,7 +223,30 @@ static int add_player_events(struct sink *s, struct turn *turn)
     return CTL_OK;
 }
 
-/* Adds a page of the current shard's figures and, once those are at their end, of its events. */
+/* A rate of any day can be corrected, so all are read again. */
+static int replace_rates(struct sink *s, struct turn *turn)
+{
+    struct ctl_pager pager = {"/v1/rates?limit=1000", "after", .member = "rates"};
+    struct ctl_reply all = {0};
+    int rc = ctl_pager_all(s->feed->ctl, &pager, &all);
+
+    turn->is_unreached = rc == CTL_UNAVAILABLE;
+    if (rc == CTL_OK && (rc = sink_execute_first(s, "BEGIN")) == CTL_OK) {
+        char *text = xcheck(json_dumps(json_object_get(all.body, "rates"), JSON_COMPACT));
+
+        rc = sink_take_result(s, PQexecParams(s->db, "SELECT rates_replace($1)", 1, NULL,
+                                              (const char *const[]){text}, NULL, NULL, 0));
+        free(text);
+    }
+    ctl_reply_release(&all);
+    if (rc == CTL_OK && (rc = sink_execute(s, "COMMIT")) == CTL_OK) {
+        s->rates_read_s = time(NULL);
+    }
+    return rc;
+}
+
+/* Adds a page of the current shard's figures and, once those are at their end, of its events. The
+ * home shard's rates follow those. */
 static int take_turn(struct sink *s, struct turn *turn)
 {
     *turn = (struct turn){0};
@@ -227,6 +254,10 @@ static int take_turn(struct sink *s, struct turn *turn)
 
     if (rc == CTL_OK && !turn->has_more) {
         rc = add_player_events(s, turn);
+    }
+    if (rc == CTL_OK && !turn->has_more && strcmp(s->feed->current->shard, "home") == 0 &&
+        llabs(time(NULL) - s->rates_read_s) >= RATES_EVERY_S) {
+        rc = replace_rates(s, turn);
     }
     if (rc == CTL_OK && turn->covered_s != 0) {
         s->feed->current->fetched_s = turn->covered_s;

@@ -1,5 +1,5 @@
 -- The tables and views of `florinctl export --totals`. No rule of the ledger is repeated here: the
--- node says what each entry adds, and this only sums. Days and weeks follow the session's TimeZone.
+-- node says what each entry adds, and this only sums and converts. Days and weeks follow the session's TimeZone.
 --
 -- An exporter runs this file again if its SQL_VERSION is above the stored one. So each statement
 -- must be safe to repeat.
@@ -34,6 +34,21 @@ CREATE TABLE IF NOT EXISTS player_events (
     player text COLLATE "C", segment text, name text, value text, since timestamptz);
 CREATE INDEX IF NOT EXISTS player_events_of_player ON player_events (player, name, since);
 CREATE TABLE IF NOT EXISTS player_events_position (shard text PRIMARY KEY, cursor text);
+
+-- A publication refuses to delete from a table without a key. Release 2.0.0 made these two without.
+DO $$ BEGIN
+    IF to_regclass('totals_version_pkey') IS NULL THEN
+        ALTER TABLE totals_version ADD PRIMARY KEY (version);
+    END IF;
+    IF to_regclass('player_events_pkey') IS NULL THEN
+        ALTER TABLE player_events ADD PRIMARY KEY (n);
+    END IF;
+END $$;
+
+-- On `date`, one unit of `base` costs `rate` units of `currency`.
+CREATE TABLE IF NOT EXISTS rates (
+    date date, base text COLLATE "C", currency text COLLATE "C", rate numeric,
+    PRIMARY KEY (date, base, currency));
 
 -- The operator fills this from the aggregator's catalogue.
 CREATE TABLE IF NOT EXISTS games (
@@ -138,6 +153,46 @@ BEGIN
     RETURN (_page->'more')::boolean;
 END $$;
 
+-- Makes `rates` equal to the list, and writes only what differs.
+CREATE OR REPLACE FUNCTION rates_replace(_rates jsonb) RETURNS void LANGUAGE sql
+BEGIN ATOMIC
+    SELECT pg_advisory_xact_lock(hashtext('florin rates'));
+    WITH listed AS (
+        SELECT * FROM jsonb_to_recordset(_rates) AS r(date date, base text, currency text, rate numeric)
+    ), dropped AS (
+        DELETE FROM rates r WHERE NOT EXISTS (
+            SELECT FROM listed l WHERE (l.date, l.base, l.currency) = (r.date, r.base, r.currency))
+    )
+    INSERT INTO rates SELECT * FROM listed EXCEPT SELECT * FROM rates
+    ON CONFLICT (date, base, currency) DO UPDATE SET rate = excluded.rate;
+END;
+
+-- The price of one `source` in `target`. It chooses among the rates as the reports do
+-- (api/backend/conversion.c). A missing rate is an error, because sum() would pass over a null.
+CREATE OR REPLACE FUNCTION exchange_rate(source text, target text, day date) RETURNS numeric
+LANGUAGE plpgsql STABLE STRICT SET search_path FROM CURRENT AS $$
+DECLARE
+    price numeric;
+BEGIN
+    IF source = target THEN
+        RETURN 1;
+    END IF;
+    WITH pairs AS (
+        SELECT DISTINCT ON (sold, bought) sold, bought, factor FROM rates r, LATERAL (VALUES
+            (r.currency, r.base, 1::numeric(41, 40) / r.rate, 1), (r.base, r.currency, r.rate, 2)
+        ) p(sold, bought, factor, rank)
+        WHERE r.date BETWEEN day - 7 AND day ORDER BY sold, bought, r.date DESC, rank
+    )
+    SELECT a.factor * coalesce(b.factor, 1) INTO price
+    FROM pairs a LEFT JOIN pairs b ON b.sold = a.bought AND b.bought = target
+    WHERE a.sold = source AND target IN (a.bought, b.bought) ORDER BY a.bought <> target, a.bought LIMIT 1;
+    IF NOT FOUND THEN
+        RAISE 'no rate between % and % on % or in the 7 days before', source, target, day
+            USING HINT = 'Import the rates with `florinctl rates import`, and export again.';
+    END IF;
+    RETURN price;
+END $$;
+
 -- A value holds until the next `since`. Of two with the same `since`, the later one counts.
 CREATE OR REPLACE VIEW player_labels AS
 SELECT player, name, value, since,
@@ -182,7 +237,7 @@ BEGIN ATOMIC
     )
     SELECT cohort, segment, period::date, size, coalesce(active, 0)
     FROM (SELECT cohort, segment, count(*) AS size FROM members GROUP BY 1, 2) cohorts
-    CROSS JOIN generate_series(cohort::timestamp, (SELECT max(at)::timestamp FROM totals_position),
+    CROSS JOIN generate_series(cohort::timestamp, (SELECT max(at)::timestamp FROM totals),
                                ('1 ' || unit)::interval) period
     LEFT JOIN actives USING (cohort, segment, period);
 END;

@@ -82,7 +82,14 @@ test('the top winners, losers and games', async () => {
   assert.deepEqual(answers, [top('player', 1), top('player', -1), top('game', -1)]);
 });
 
-test('labels and the export', async () => {
+const setRates = (base, ...rates) => cluster.ok('operator', 'POST', '/v1/rates',
+  { base, rates: rates.map(([day, currency, rate]) => ({ date: `2026-03-${`${day}`.padStart(2, '0')}`, currency, rate })) });
+const exportTotals = () => cluster.ctlOk('export', '--totals', '--postgres', postgres.url);
+
+test('labels and the export, into a database with a publication', async () => {
+  for (const code of ['GBP', 'SEK', 'USD']) await cluster.ctlOk('currency', 'add', code, 2);
+  await setRates('EUR', ...[1, 8, 15, 22, 29].map((day) => [day, 'GBP', day < 15 ? '0.8' : '0.5']));
+  await postgres.query('CREATE PUBLICATION everything FOR ALL TABLES');
   for (const script of setUp) await shell(script);
   await cluster.ctlOk('export', '--postgres', postgres.url);
   await postgres.query(`INSERT INTO florin.games VALUES ${Object.entries(STUDIOS).map(([game, studio]) => `('demo', '${game}', '${studio}')`)}`);
@@ -93,6 +100,8 @@ const own = plays.filter(({ player }) => player === 'p1');
 const ANSWERS = {
   'Revenue by studio': grouped(plays, ({ game }) => STUDIOS[game] ?? '', revenue),
   'Revenue by affiliate': grouped(plays, ({ player }) => `a${players.indexOf(player) % 2}`, revenue),
+  'Revenue by affiliate in one currency': grouped(plays, ({ player }) => `a${players.indexOf(player) % 2}`,
+    (list) => (8 * revenue(list.filter(({ day }) => day < 15)) + 5 * revenue(list.filter(({ day }) => day >= 15))) / 10),
   'GGR by country': grouped(plays, ({ player, day }) => (player === 'p1' ? ['de', 'gb'][+(day >= 16)] : ''), revenue),
   'Active players by week': grouped(ofType('bet'), weekOf, countPlayers),
   'First-time depositors by week': grouped(ofType('deposit'), weekOf, countPlayers),
@@ -116,6 +125,34 @@ for (const [, title, sql] of questions) {
     assert.deepEqual(lines.map((line) => line.split('|').map(cellOf)), ANSWERS[title]);
   });
 }
+
+test('an analyst needs only the tables and views that the page lists', async () => {
+  const listed = [...read(PAGE).matchAll(/^\| `(\w+)` \|/gm)].map(([, name]) => `florin.${name}`);
+  await postgres.query(`CREATE ROLE analyst; GRANT USAGE ON SCHEMA florin TO analyst; GRANT SELECT ON ${listed}, florin.entries TO analyst`);
+  for (const [, , sql] of questions) await postgres.query(`SET ROLE analyst; ${settings.text}${sql}`);
+});
+
+test('exchange_rate chooses as the reports do, and follows a correction', async () => {
+  await setRates('GBP', [8, 'EUR', '1.6']); // replaces the other direction
+  await setRates('USD', ...[1, 9, 17, 25].flatMap((day) => [[day, 'EUR', `0.9${day}`], [day, 'SEK', `10.${day}`]]));
+  await setRates('SEK', [12, 'EUR', '0.09']);
+  await exportTotals();
+  assert.equal(await postgres.query("SELECT base FROM florin.rates WHERE date = '2026-03-08'"), 'GBP');
+  for (const code of ['GBP', 'USD', 'SEK']) {
+    const { rows } = await cluster.ok('auditor', 'GET', `/v1/reports/ggr?from=2026-03-01&to=2026-03-31&group_by=currency&in=${code}`);
+    assert.equal(await postgres.query(`SELECT round(sum(ggr * florin.exchange_rate(currency, '${code}', (at AT TIME ZONE 'UTC')::date)), 2)
+      FROM florin.totals WHERE at < '2026-04-01Z'`), rows[0].ggr);
+  }
+  await assert.rejects(postgres.query("SELECT florin.exchange_rate('EUR', 'GBP', '2026-04-06')"), /no rate between EUR and GBP on 2026-04-06/);
+});
+
+test('an export that 2.0.0 has begun gets its keys', async () => {
+  await postgres.query(`SET search_path = florin; UPDATE totals_version SET version = 1; DROP TABLE rates CASCADE;
+    ALTER TABLE totals_version DROP CONSTRAINT totals_version_pkey; ALTER TABLE player_events DROP CONSTRAINT player_events_pkey`);
+  await exportTotals();
+  assert.equal(await postgres.query(`SELECT count(*) FROM pg_class c WHERE relnamespace = 'florin'::regnamespace AND relkind = 'r'
+    AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)`), '0');
+});
 
 test('daily retention goes on after a day without a midnight', async () => {
   const inZone = (zone) => postgres.query(`SET timezone = '${zone}'; SELECT * FROM florin.retention('day', '2026-03-01') ORDER BY 1, 2, 3`);
