@@ -29,7 +29,7 @@ struct read_model {
     uint64_t committed_seq, committed_epoch, committed_action;
     atomic_uint_fast64_t wanted_seq; /* the highest that a request has waited for; read unlocked */
     atomic_uint_fast64_t wanted_action; /* likewise, by a search */
-    unsigned n_readers, n_waiters;
+    unsigned n_readers, n_large_readers, n_waiters;
     bool reader_failed; /* the follower is to reopen the database */
     bool invalid;       /* the follower is to delete the database first */
     struct fault fault; /* the last error */

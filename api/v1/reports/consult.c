@@ -45,8 +45,8 @@ static int read_own_model(struct report_run *run, struct report_table *table)
         return -1;
     }
     ticket_release(held);
-    if (reports->open(reports->impl, &head.seq, run->x->timeout_ms, &run->snapshot, &run->fault) !=
-        REPORTS_OK) {
+    if (reports->open(reports->impl, &head.seq, run->x->timeout_ms, false, &run->snapshot,
+                      &run->fault) != REPORTS_OK) {
         return -1;
     }
     const int rc = reports->read(run->snapshot, &run->request->query, table, &run->fault);

@@ -53,8 +53,8 @@ const begin = (days, createConnection = transports.TCP) =>
   get(node.url + pathOf(days), { createConnection, headers: { authorization } }).on('error', () => {});
 const rawRequest = (path, version) =>
   `GET ${path} HTTP/${version}\r\nHost: x\r\nAuthorization: ${authorization}\r\nFlorin-Timeout-Ms: 30000\r\n\r\n`;
-const probe = () =>
-  node.request('auditor', 'GET', '/v1/reports/ggr', undefined, { 'Florin-Timeout-Ms': '300' });
+const probe = (query = 'format=csv') =>
+  node.request('auditor', 'GET', `/v1/reports/ggr?${query}`, undefined, { 'Florin-Timeout-Ms': '300' });
 const readersTaken = () =>
   waitFor('the readers to be taken', async () => /Too many reports/.test((await probe()).text));
 
@@ -91,6 +91,20 @@ for (const [name, transport] of Object.entries(transports)) {
     await waitFor('a free reader', async () => (await probe()).status === 200, 20_000);
   });
 }
+
+test('four large rankings leave a reader for a page', async () => {
+  const path = `/v1/reports/players?${new URLSearchParams({ ...lastDays(DAYS), currency: 'EUR', sort: 'closing' })}`;
+  const rankings = [1, 2, 3, 4].map(() => get(node.url + path, { headers: { authorization } }).on('error', () => {}));
+  await readersTaken();
+  await waitFor('a page', async () => {
+    const { status, text: body } = await probe('format=json');
+    assert.doesNotMatch(body, /Too many reports/);
+    return status === 200;
+  });
+  await readersTaken();
+  for (const ranking of rankings) ranking.destroy();
+  await waitFor('a free reader', async () => (await probe()).status === 200, 20_000);
+});
 
 // Each player has a segment, so this page adds up millions of rows before it has one to send.
 test('abandoned pages stop on every shard, and are no failure of the database', async () => {
