@@ -15,28 +15,17 @@
  *
  * A preview compares nothing, and validates only the first 20 rows, so a file that passes can still
  * fail a run, or have further unread columns. Once the header has been found, an error in the
- * columns or rows is part of the preview's result, so that the user can correct the mapping. */
+ * columns or rows is part of the preview's result, so that the user can correct the mapping. If an
+ * option can settle that error, the preview also lists the file's other causes of that kind. */
 #include "node/reconcile/reconcile.h"
 
 #include <stdlib.h>
 
+#include "api/codec/file_problem.h"
 #include "node/reconcile/run.h"
-#include "statemachine/base/utf8.h"
+#include "statemachine/files/csv/causes.h"
 
 enum { HOUR_MS = 3600000, PREVIEW_ROWS = 20, PREVIEW_CELL_MAX = 200 };
-
-static int bad_input(struct problem *problem, const struct fault *fault)
-{
-    int len = csv_excerpt(slice_of(fault->text), sizeof problem->detail - 1);
-
-    problem_set(problem, PROBLEM_MALFORMED, "%.*s", len, fault->text);
-    /* problem_set replaces every character that is not ASCII. Users must be able to recognize the
-     * values that the message quotes from their file, so valid UTF-8 is put back. */
-    if (utf8_printable((struct slice){fault->text, (size_t)len})) {
-        snprintf(problem->detail, sizeof problem->detail, "%.*s", len, fault->text);
-    }
-    return -1;
-}
 
 static int add_item(struct run *run, const struct item *item)
 {
@@ -51,8 +40,8 @@ static int load_statement(struct run *run)
     struct item item;
     int rc;
 
-    if (statement_open(s, request, &run->fault) != 0 || statement_map(s, &run->fault) != 0) {
-        return bad_input(request->problem, &run->fault);
+    if (statement_open(s, request, NULL, &run->fault) != 0 || statement_map(s, &run->fault) != 0) {
+        return problem_of_file(request->problem, "", &run->fault);
     }
     run->key_has_player =
         s->columns[COLUMN_PLAYER] != CSV_NO_COLUMN && (s->by_round || request->ids_per_player);
@@ -70,7 +59,7 @@ static int load_statement(struct run *run)
             return -1;
         }
     }
-    return rc == 0 ? 0 : bad_input(request->problem, &run->fault);
+    return rc == 0 ? 0 : problem_of_file(request->problem, "", &run->fault);
 }
 
 /* A statement of one day in UTC may show its times in another zone, where they touch two days. So
@@ -205,36 +194,76 @@ static void write_layout(struct writer *w, struct statement *s)
     writer_key(w, "mapping");
     writer_open_map(w);
     for (enum column c = 0; c < COLUMNS; c++) {
-        if (s->columns[c] != CSV_NO_COLUMN) {
+        if (s->columns[c] != CSV_NO_COLUMN && !t->in_doubt[s->columns[c]]) {
             writer_put_text(w, s->settings.columns[c].field, t->header.cells[s->columns[c]]);
         }
     }
     writer_close_map(w);
 }
 
-int reconcile_preview(const struct reconcile_request *request)
+/* Looks through the whole file for what else the next attempt must settle. */
+static void write_causes(struct writer *w, struct statement *s, const struct csv_causes *causes)
 {
-    struct statement s;
+    struct csv_table *t = &s->table;
+    const struct csv_cause *cause;
+    struct fault unreadable;
+
+    if (csv_table_rewind(t, &unreadable) == 0 &&
+        csv_defer_unread(t, s->columns[s->by_round ? COLUMN_ROUND : COLUMN_ID], NULL,
+                         &unreadable) >= 0) {
+        csv_survey(t, !s->settings.amount_scale_given && s->columns[COLUMN_UNIT] == CSV_NO_COLUMN);
+    }
+    writer_key(w, "causes");
+    writer_open_list(w);
+    for (size_t i = 0; (cause = csv_cause_at(causes, i)) != NULL; i++) {
+        writer_open_map(w);
+        writer_put_string(w, "detail", cause->fault.text);
+        writer_put_given(w, "option", slice_of(cause->option));
+        writer_close_map(w);
+    }
+    writer_close_list(w);
+}
+
+static void write_preview(struct writer *w, struct statement *s, const struct csv_causes *causes)
+{
     struct fault fault = {""};
     struct item item;
+    const bool is_mapped = statement_map(s, &fault) == 0;
 
-    if (statement_open(&s, request, &fault) != 0) {
-        statement_close(&s);
-        return bad_input(request->problem, &fault);
-    }
-    bool valid = statement_map(&s, &fault) == 0;
-    write_layout(request->w, &s);
-    valid = valid && csv_table_rewind(&s.table, &fault) == 0;
+    write_layout(w, s);
+    bool valid =
+        is_mapped && csv_causes_count(causes) == 0 && csv_table_rewind(&s->table, &fault) == 0;
+
     for (int i = 0; valid && i < PREVIEW_ROWS; i++) {
-        valid = statement_next(&s, &item, &fault) >= 0;
+        valid = statement_next(s, &item, &fault) >= 0;
     }
     if (!valid) {
-        struct problem problem;
+        const struct csv_cause *first = csv_cause_at(causes, 0);
 
-        bad_input(&problem, &fault);
-        writer_put_string(request->w, "error", problem.detail);
+        writer_put_string(w, "error", first != NULL ? first->fault.text : fault.text);
     }
-    statement_write_unread(&s, request->w);
+    if (s->guessed_zone) {
+        writer_put_bool(w, "local_times", true);
+    }
+    if (is_mapped && !valid && csv_causes_count(causes) > 0) {
+        write_causes(w, s, causes);
+    }
+    statement_write_unread(s, w);
+}
+
+int reconcile_preview(const struct reconcile_request *request)
+{
+    struct csv_causes causes = {0};
+    struct statement s;
+    struct fault fault;
+    int rc = statement_open(&s, request, &causes, &fault);
+
+    if (rc == 0) {
+        write_preview(request->w, &s, &causes);
+    } else {
+        rc = problem_of_file(request->problem, "", &fault);
+    }
     statement_close(&s);
-    return 0;
+    bytes_release(&causes.list);
+    return rc;
 }

@@ -58,13 +58,14 @@ struct statement {
     struct slice skipped_as; /* the category of the latest row, if it is an ITEM_SKIP */
 };
 
-/* Reads the options and finds the header. 0 or -1. Close the statement in either case. */
+/* Reads the options and finds the header. 0 or -1. Close the statement in either case. `causes` is
+ * as in struct csv_options. */
 int statement_open(struct statement *s, const struct reconcile_request *request,
-                   struct fault *fault);
+                   struct csv_causes *causes, struct fault *fault);
 void statement_close(struct statement *s);
 
 /* Finds the column of each field, and maps as many as it can even after an error. Returns 0, or -1
- * if the rows cannot be read with these columns. */
+ * if the rows cannot be read with these columns and that cause is not deferred. */
 int statement_map(struct statement *s, struct fault *fault);
 
 /* Reads the next row. Returns 1 and an item whose amount has the sign that the file gives it, 0 at

@@ -12,7 +12,7 @@ const cluster = await startCluster({ nodes: 1 });
 try {
   const rows = Array.from({ length: players }, (_, i) => `p${i},EUR,${bets}\n`);
   const file = cluster.write('players.csv', `player,currency,balance\n${rows.join('')}`);
-  await cluster.ctlOk('import', 'players', file);
+  await cluster.ctlOk('import', 'players', file, '--amount-scale', 0);
   const bet = { type: 'bet', player: 'p0', currency: 'EUR', amount: '1' };
   for (let n = 0; n < bets; n += BATCH) {
     const numbered = (_, i) => ({ ...bet, id: `b${n + i}`, round: `r${n + i}` });

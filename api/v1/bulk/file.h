@@ -3,10 +3,8 @@
 #ifndef FLORIN_V1_BULK_FILE_H
 #define FLORIN_V1_BULK_FILE_H
 
-#include "statemachine/files/csv/table.h"
+#include "statemachine/files/bulk_table.h"
 #include "statemachine/types/staff/bulk.h"
-
-enum bulk_column { BULK_PLAYER, BULK_CURRENCY, BULK_AMOUNT, BULK_ID, BULK_COLUMNS };
 
 /* Everything is borrowed. */
 struct bulk_file {

@@ -8,6 +8,7 @@
 #include <sodium.h>
 
 #include "api/codec/body.h"
+#include "api/codec/file_problem.h"
 #include "api/request/fields.h"
 #include "api/v1/bonus/handlers.h"
 #include "api/v1/bulk/file.h"
@@ -371,9 +372,7 @@ static int read_rows(struct row_source *s)
     if (bulk_file_read(&s->file, &fault) == 0) {
         return 0;
     }
-    return fault.text[0] == '\0'
-               ? -1
-               : problem_set(&b->x->problem, PROBLEM_MALFORMED, "file: %.300s", fault.text);
+    return fault.text[0] == '\0' ? -1 : problem_of_file(&b->x->problem, "file: ", &fault);
 }
 
 static int explain_no_rows(const struct row_source *s)

@@ -55,8 +55,9 @@ static int read_mappings(const struct ctl *ctl, struct weights_options *options)
     return CTL_OK;
 }
 
-static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
+static int read_file(const struct ctl *ctl, char **args, json_t *rules)
 {
+    const char *path = args[1];
     struct weights_options options = {.unit = ctl_option(ctl, "unit")};
     struct fault fault;
     struct input in;
@@ -73,8 +74,12 @@ static int read_file(const struct ctl *ctl, const char *path, json_t *rules)
     options.csv = input_options(ctl, &in);
     rc = in.spreadsheet ? fault_set(&fault, "%s", NO_WORKBOOK)
                         : weights_file_read(in.file, options, rules, &fault);
+    if (rc != 0) {
+        rc = ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+        input_suggest(ctl, in.causes, "game-weights add", args, 2);
+    }
     input_close(&in);
-    return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+    return rc;
 }
 
 static int call_and_show(struct ctl *ctl, const char *path, json_t *body)
@@ -125,7 +130,7 @@ static int add(struct ctl *ctl, char **args, int n_args)
                           : read_options(ctl, rules);
 
     if (rc == CTL_OK && n_args == 2) {
-        rc = read_file(ctl, args[1], rules);
+        rc = read_file(ctl, args, rules);
     }
     if (rc == CTL_OK) {
         rc = call_and_show(ctl, "/v1/game-weights", json_incref(body));

@@ -41,7 +41,23 @@ static int read_day(const struct ctl *ctl, const char *option, int64_t *day)
     return CTL_OK;
 }
 
-static int read_file(struct ctl *ctl, const char *path, const json_t *currencies,
+static void name_skipped(json_t *skipped)
+{
+    enum { LINE_BYTES = 400 };
+    char codes[2 * LINE_BYTES] = "";
+
+    for (void *at = json_object_iter(skipped); at != NULL;) {
+        snprintf(codes + strlen(codes), sizeof codes - strlen(codes), " %s",
+                 json_object_iter_key(at));
+        at = json_object_iter_next(skipped, at);
+        if (at == NULL || strlen(codes) >= LINE_BYTES) {
+            ctl_fail(CTL_OK, "left out, because the ledger has no such currency:%s", codes);
+            codes[0] = '\0';
+        }
+    }
+}
+
+static int read_file(struct ctl *ctl, char *path, const json_t *currencies,
                      struct file_rates *rates)
 {
     struct rates_options options = {.base = ctl_option(ctl, "base"),
@@ -57,8 +73,12 @@ static int read_file(struct ctl *ctl, const char *path, const json_t *currencies
         read_day(ctl, "date", &options.day) == CTL_OK &&
         (rc = input_open(ctl, path, &in)) == CTL_OK) {
         options.csv = input_options(ctl, &in);
-        if (rates_file_read(in.file, options, rates, &fault) != 0) {
+        const bool is_read = rates_file_read(in.file, options, rates, &fault) == 0;
+
+        name_skipped(rates->skipped);
+        if (!is_read) {
             rc = ctl_fail(CTL_USAGE, "%s: %s", path, fault.text);
+            input_suggest(ctl, in.causes, "rates import", &path, 1);
         }
         input_close(&in);
     }
@@ -134,22 +154,6 @@ static int show_rates(const struct ctl *ctl, json_t *by_base)
     return rc;
 }
 
-static void name_skipped(json_t *skipped)
-{
-    enum { LINE_BYTES = 400 };
-    char codes[2 * LINE_BYTES] = "";
-
-    for (void *at = json_object_iter(skipped); at != NULL;) {
-        snprintf(codes + strlen(codes), sizeof codes - strlen(codes), " %s",
-                 json_object_iter_key(at));
-        at = json_object_iter_next(skipped, at);
-        if (at == NULL || strlen(codes) >= LINE_BYTES) {
-            ctl_fail(CTL_OK, "left out, because the ledger has no such currency:%s", codes);
-            codes[0] = '\0';
-        }
-    }
-}
-
 static int import(struct ctl *ctl, char **args, int n_args)
 {
     struct ctl_pager pager = {"/v1/currencies?limit=1000", "after", .member = "currencies"};
@@ -161,7 +165,6 @@ static int import(struct ctl *ctl, char **args, int n_args)
     (void)n_args;
     if (rc == CTL_OK) {
         rc = read_file(ctl, args[0], json_object_get(known.body, "currencies"), &rates);
-        name_skipped(rates.skipped);
     }
     if (rc == CTL_OK && rates.n_blank_rows > 0) {
         ctl_fail(CTL_OK, "rows without a rate: %zu", rates.n_blank_rows);

@@ -11,6 +11,8 @@
 #include "cluster-config/ctl/files/result.h"
 #include "cluster-config/ctl/base/escape.h"
 
+#define PREVIEW_ROUTE "/v1/reconciliations/preview"
+
 static void set_parameter(json_t *parameters, struct slice name, const char *suffix,
                           struct slice value)
 {
@@ -161,9 +163,10 @@ static bool is_final(struct ctl_retry *r, const struct ctl_reply *reply, struct 
     return !ctl_is_transient(reply);
 }
 
-/* Neither the statement nor the response is held in memory. */
+/* Neither the statement nor the response is held in memory. Prints any error, except that it sets
+ * *refusal if the node has refused the file. */
 static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
-                      const struct input *input, FILE *response)
+                      const struct input *input, FILE *response, struct fault *refusal)
 {
     enum { PATH_BYTES = 32 << 10, SILENCE_S = 3600 };
     char path[PATH_BYTES];
@@ -190,11 +193,11 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
     if (ctl_retry(ctl, &request, &r, &reply)) {
         rc = reply.status / 100 == 2 ? CTL_OK : ctl_exit_of_status(EXITS_FILE, reply.status);
     }
-    if (ctl_option(ctl, "save") != NULL && (rc == CTL_OK || r.maybe_applied)) {
+    if (json_object_get(parameters, "save") != NULL && (rc == CTL_OK || r.maybe_applied)) {
         ctl->has_written = true;
     }
     if (reply.status == 400 && ctl_text(reply.body, "detail")[0] != '\0') {
-        ctl_fail(rc, "%s", ctl_text(reply.body, "detail"));
+        snprintf(refusal->text, sizeof refusal->text, "%s", ctl_text(reply.body, "detail"));
     } else if (rc != CTL_OK) {
         ctl_fail(rc, "%s", r.fault.text);
     } else if (ctl_http_header(ctl, "Florin-Warning")[0] != '\0') {
@@ -204,11 +207,42 @@ static int upload_csv(struct ctl *ctl, const char *route, json_t *parameters,
     return rc;
 }
 
+/* A run stops at the first cause, so a preview is asked for the others. */
+static void explain_refusal(struct ctl *ctl, json_t *parameters, const struct input *input,
+                            const struct fault *refusal)
+{
+    struct fault unavailable;
+    FILE *response = scratch_open(&unavailable);
+    json_t *preview = NULL, *each;
+    size_t i;
+
+    ctl_fail(CTL_USAGE, "%s", refusal->text);
+    if (response == NULL) {
+        return;
+    }
+    json_object_del(parameters, "save");
+    if (upload_csv(ctl, PREVIEW_ROUTE, parameters, input, response, &unavailable) == CTL_OK) {
+        preview = json_loadf(response, JSON_ALLOW_NUL, NULL);
+    }
+    json_array_foreach(json_object_get(preview, "causes"), i, each)
+    {
+        const char *detail = ctl_text(each, "detail");
+        struct csv_cause cause = {0};
+
+        if (strncmp(detail, refusal->text, strlen(refusal->text)) != 0) {
+            ctl_fail(CTL_USAGE, "%s", detail);
+        }
+        snprintf(cause.option, sizeof cause.option, "%s", ctl_text(each, "option"));
+        bytes_append(&input->causes->list, &cause, sizeof cause);
+    }
+    json_decref(preview);
+    fclose(response);
+}
+
 static int send_statement(struct ctl *ctl, json_t *parameters, const struct input *input)
 {
-    const char *path =
-        ctl_flag(ctl, "preview") ? "/v1/reconciliations/preview" : "/v1/reconciliations";
-    struct fault fault;
+    const char *path = ctl_flag(ctl, "preview") ? PREVIEW_ROUTE : "/v1/reconciliations";
+    struct fault fault, refusal = {""};
     FILE *response = scratch_open(&fault);
 
     if (response == NULL) {
@@ -220,9 +254,11 @@ static int send_statement(struct ctl *ctl, json_t *parameters, const struct inpu
         set_text(parameters, "separator", ",");
         json_object_del(parameters, "encoding");
     }
-    int rc = upload_csv(ctl, path, parameters, input, response);
+    int rc = upload_csv(ctl, path, parameters, input, response, &refusal);
     if (rc == CTL_OK) {
         rc = show(ctl, ctl_text_or(parameters, "format", ""), response);
+    } else if (refusal.text[0] != '\0') {
+        explain_refusal(ctl, parameters, input, &refusal);
     }
     fclose(response);
     return rc;
@@ -234,9 +270,9 @@ static int reconcile(struct ctl *ctl, char **args, int n_args)
     struct input input;
     int rc = collect_parameters(ctl, parameters);
 
-    (void)n_args;
     if (rc == CTL_OK && (rc = input_open(ctl, args[0], &input)) == CTL_OK) {
         rc = send_statement(ctl, parameters, &input);
+        input_suggest(ctl, input.causes, "reconcile", args, n_args);
         input_close(&input);
     }
     json_decref(parameters);

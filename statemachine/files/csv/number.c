@@ -215,6 +215,7 @@ int csv_number_parse(const char *text, struct csv_number_style style, nanos *out
     if (*text == style.decimal_mark) {
         text++;
         n.exponent = -read_digits(&text, &n);
+        text += style.fine ? strspn(text, "0123456789") : 0; /* beyond DIGITS_MAX */
         if (n.exponent == 0 && *text == '-') { /* "12,-" is a whole amount, not a negative one */
             text++;
         }

@@ -13,6 +13,8 @@
 
 #include <inttypes.h>
 
+#include "statemachine/files/csv/causes.h"
+
 static const char digits[] = "0123456789";
 
 bool csv_starts_with_number(const char *text)
@@ -44,8 +46,8 @@ static int column_named(const struct csv_table *t, struct slice name)
     return CSV_NO_COLUMN;
 }
 
-/* The cells must be NUL-terminated. */
-static bool are_names(const struct csv_table *t, const struct slice *cells, int n)
+/* The cells must be NUL-terminated. With `literal_ids`, one name does not make a header. */
+static bool are_names(const struct csv_table *t, const struct slice *cells, int n, bool literal_ids)
 {
     int filled = 0, shared = 0, known = 0;
     bool has_digit = false, has_read_name = false;
@@ -67,8 +69,8 @@ static bool are_names(const struct csv_table *t, const struct slice *cells, int 
                  t->options.is_column(t->options.context, cells[i]);
     }
     /* One name may be an id, as that of the player "player". */
-    return (has_read_name && !has_digit && !t->options.literal_ids) ||
-           (filled > 1 && 2 * known > filled) || shared >= 3;
+    return (has_read_name && !has_digit && !literal_ids) || (filled > 1 && 2 * known > filled) ||
+           shared >= 3;
 }
 
 /* Whether a row of one cell is a header that was written with another separator. */
@@ -86,12 +88,12 @@ static bool splits_into_names(const struct csv_table *t, struct slice line)
     while (rest != NULL && n < CSV_COLUMNS_MAX) {
         cells[n++] = slice_of(strsep(&rest, CSV_SEPARATORS));
     }
-    return are_names(t, cells, n);
+    return are_names(t, cells, n, t->options.literal_ids);
 }
 
 static bool is_header(const struct csv_table *t, const struct csv_row *row)
 {
-    return are_names(t, row->cells, row->n_cells) ||
+    return are_names(t, row->cells, row->n_cells, t->options.literal_ids) ||
            (row->n_cells == 1 && splits_into_names(t, row->cells[0]));
 }
 
@@ -238,17 +240,39 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
     if (worst == HEADER) {
         return refuse_joined(line, t->header.line, fault);
     }
-    return fault_set(fault,
-                     "line %" PRIu64 " is above the header in line %" PRIu64 ", and %s; give the "
-                     "file one header, in its first line. To skip the %" PRIu64 " row%s above the "
-                     "header as a title, set header_line (--header-line) to %" PRIu64,
-                     line, t->header.line,
-                     worst == DATA ? "could be data, or the header of a joined file"
-                                   : "could be data",
-                     t->n_titles, t->n_titles == 1 ? "" : "s", t->header.line);
+    char option[40] = "--header-line LINE"; /* a pasted command must not skip rows of data */
+
+    if (worst != DATA) {
+        snprintf(option, sizeof option, "--header-line %" PRIu64, t->header.line);
+    }
+    fault_set(fault,
+              "line %" PRIu64 " is above the header in line %" PRIu64 ", and %s; give the "
+              "file one header, in its first line. To skip the %" PRIu64 " row%s above the "
+              "header as a title, set header_line (--header-line) to %" PRIu64,
+              line, t->header.line,
+              worst == DATA ? "could be data, or the header of a joined file" : "could be data",
+              t->n_titles, t->n_titles == 1 ? "" : "s", t->header.line);
+    return csv_defer(t, fault, option);
 }
 
 int csv_check_below(const struct csv_table *t, struct fault *fault)
 {
-    return is_header(t, &t->row) ? refuse_joined(t->header.line, t->row.line, fault) : 0;
+    const struct csv_row *row = &t->row;
+
+    if (!is_header(t, row)) {
+        return 0;
+    }
+    const bool may_be_data =
+        !t->options.has_no_ids && !are_names(t, row->cells, row->n_cells, true);
+
+    for (int i = 0; may_be_data && i < row->n_cells; i++) {
+        if (column_named(t, row->cells[i]) != CSV_NO_COLUMN) {
+            return csv_cell_error(t, i, fault,
+                                  "is also a column's name. If the row is data, set literal_ids "
+                                  "(--literal-ids). Otherwise lines %" PRIu64 " and %" PRIu64
+                                  " are different headers; use each table by itself",
+                                  t->header.line, row->line);
+        }
+    }
+    return refuse_joined(t->header.line, row->line, fault);
 }

@@ -22,7 +22,7 @@ bool csv_has_figure(const struct csv_row *row);
 bool csv_is_rule(const struct csv_row *row);
 
 /* Fails unless each row above the header is certainly no data, or the option header_line skips
- * it. Sets t->n_titles. If a section
+ * it. That cause is deferred (causes.h). Sets t->n_titles. If a section
  * begins above the header, this also sets t->header.line to that section's, and the caller must
  * read the header again. */
 int csv_check_above(struct csv_table *t, struct fault *fault);

@@ -2,7 +2,8 @@
  *
  * The encoding is that of the byte order mark, or else the caller's, or else UTF-8. It is never
  * guessed, because the same bytes are Dębski in Windows-1250 and Dêbski in Windows-1252. An invalid
- * byte in any column is an error.
+ * byte in any column is an error. So is an encoding that is named for a file in UTF-8, which would
+ * turn Jürgen into JÃ¼rgen.
  *
  * A stray quotation mark is tolerated within a line. Once a quoted cell spans lines, the quoting
  * must be exact, and a cell that is never closed is an error. Otherwise one stray mark could
@@ -20,6 +21,7 @@
 #include <inttypes.h>
 #include <stddef.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <sys/param.h>
 
 #include "statemachine/base/utf8.h"
@@ -32,6 +34,7 @@ struct csv_reader {
     const char *encoding;
     iconv_t decoder;
     bool has_mark, undecodable;
+    bool is_joined; /* it has failed at a part in another encoding */
 
     size_t at, len;
     uint64_t line;
@@ -179,6 +182,7 @@ static int refuse_bytes(struct csv_reader *r, uint64_t line, struct fault *fault
 
     r->undecodable = true;
     if (!r->has_mark && strcmp(r->encoding, "UTF-8") == 0 && find_utf8_word(r->file, word)) {
+        r->is_joined = true;
         return fault_set(fault,
                          "line %" PRIu64 " is not valid UTF-8, but the file also has '%s'. If that "
                          "is spelled right, the file joins two encodings: save each part as CSV "
@@ -191,6 +195,28 @@ static int refuse_bytes(struct csv_reader *r, uint64_t line, struct fault *fault
                                  : "; set encoding (--encoding) to the file's encoding, such as "
                                    "cp1252 (Western Europe) or cp1250 (Central Europe), or save "
                                    "the file as CSV UTF-8");
+}
+
+static int refuse_utf16(struct csv_reader *r, uint64_t line, struct fault *fault)
+{
+    r->undecodable = r->is_joined = true;
+    return fault_set(fault,
+                     "line %" PRIu64 " is UTF-16 text, but the file is read as %s, as when rows "
+                     "are appended with PowerShell; save each part as CSV UTF-8",
+                     line, r->encoding);
+}
+
+/* In UTF-16, a NUL stands beside each ASCII character. A stray NUL, or NULs as padding, pass. */
+static bool looks_like_utf16(struct slice line)
+{
+    const char *at = memchr(line.base, 0, line.len), *end = line.base + line.len;
+
+    for (; at != NULL && end - at >= 5; at++) {
+        if (at[0] == 0 && at[1] != 0 && at[2] == 0 && at[3] != 0 && at[4] == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* Reads the next block. Returns 1, 0 at the end of the file, or -1. */
@@ -210,7 +236,9 @@ static int refill(struct csv_reader *r, struct fault *fault)
         r->len = convert(r->decoder, &rest, r->block, sizeof r->block);
         n -= rest.len;
         if (n == 0) {
-            return refuse_bytes(r, r->line, fault);
+            return looks_like_utf16((struct slice){raw, MIN(rest.len, 8)})
+                       ? refuse_utf16(r, r->line, fault)
+                       : refuse_bytes(r, r->line, fault);
         }
     }
     r->at = r->offset == 0 && r->len >= 3 && memcmp(r->block, "\xef\xbb\xbf", 3) == 0 ? 3 : 0;
@@ -326,6 +354,9 @@ static int read_row(struct csv_reader *r, struct csv_row *row, struct fault *fau
                                                                   : unbalanced_quote(row, fault);
         }
         struct slice piece = take_line(r);
+        if (looks_like_utf16(piece)) {
+            return refuse_utf16(r, row->line, fault);
+        }
         size += piece.len;
         if (size > CSV_ROW_BYTES_MAX) {
             return fault_set(fault,
@@ -357,6 +388,73 @@ int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fau
     row->n_fields = r->n_fields;
     row->lacks_line_end = more == 0;
     return more < 0 ? -1 : row->n_cells > 0;
+}
+
+enum text_kind { TEXT_ASCII, TEXT_UTF8, TEXT_OTHER };
+
+static enum text_kind kind_of_text(FILE *file)
+{
+    enum { CHARACTER_BYTES_MAX = 4 };
+    unsigned char block[BLOCK_BYTES];
+    enum text_kind kind = TEXT_ASCII;
+    size_t len = 0, n;
+
+    rewind(file);
+    while ((n = fread(block + len, 1, sizeof block - len, file)) > 0) {
+        size_t at = 0;
+
+        for (len += n; at < len; at += n) {
+            n = block[at] < 0x80 ? 1 : utf8_length(block + at, len - at);
+            if (n == 0) {
+                break;
+            }
+            kind = n > 1 ? TEXT_UTF8 : kind;
+        }
+        len -= at;
+        if (len >= CHARACTER_BYTES_MAX) {
+            return TEXT_OTHER;
+        }
+        memmove(block, block + at, len);
+    }
+    for (size_t i = 1; i < len; i++) { /* only the start of one character may be left */
+        kind = (block[i] & 0xc0) == 0x80 ? kind : TEXT_OTHER;
+    }
+    return kind;
+}
+
+int csv_check_encoding(FILE *file, const char *encoding, const char **provisional,
+                       struct fault *fault)
+{
+    struct csv_reader *r = csv_reader_open(file, encoding, ',', fault);
+    int rc = r != NULL ? 0 : -1;
+
+    *provisional = NULL;
+    if (r == NULL || r->has_mark) {
+        csv_reader_close(r);
+        return rc;
+    }
+    if (encoding == NULL && kind_of_text(file) == TEXT_OTHER) {
+        struct csv_row row;
+
+        for (r->row = &row; (rc = refill(r, fault)) == 1;) {
+            while (r->at < r->len) {
+                take_line(r);
+            }
+        }
+        *provisional = r->undecodable && !r->is_joined ? "ISO-8859-1" : NULL;
+    } else if (encoding != NULL && strcasecmp(encoding, "UTF-8") != 0 &&
+               strcasecmp(encoding, "UTF8") != 0 && kind_of_text(file) == TEXT_UTF8) {
+        char found[WORD_BYTES_MAX + 1];
+
+        *provisional = "UTF-8";
+        rc = fault_set(fault,
+                       "the file is valid UTF-8, and has '%s', which %.24s would garble; leave out "
+                       "encoding (--encoding). If that is misspelled, save the file as UTF-8 with "
+                       "a byte order mark",
+                       find_utf8_word(file, found) ? found : "...", encoding);
+    }
+    csv_reader_close(r);
+    return rc;
 }
 
 bool csv_reader_is_too_wide(const struct csv_reader *r)

@@ -30,6 +30,14 @@ struct csv_reader *csv_reader_open(FILE *file, const char *encoding, char separa
                                    struct fault *fault);
 void csv_reader_close(struct csv_reader *r); /* accepts NULL */
 
+/* Reads the whole file, and fails if it is not in `encoding`, which is as above:
+ * - With another encoding than UTF-8, a file that is valid UTF-8 and not all ASCII is refused.
+ * - Without one, a file that is not valid UTF-8 is refused.
+ * *provisional is then an encoding in which every byte can be read, or NULL if no option helps. The
+ * last character may be cut off, because a preview gets only the start of a file. */
+int csv_check_encoding(FILE *file, const char *encoding, const char **provisional,
+                       struct fault *fault);
+
 /* Skips empty rows. Returns 1, 0 at the end, or -1, after which the reader can only be closed. */
 int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fault);
 

@@ -17,6 +17,7 @@
 #include <inttypes.h>
 #include <strings.h>
 
+#include "statemachine/files/csv/causes.h"
 #include "statemachine/files/csv/other_headers.h"
 
 /* Takes the next character that matters in a name; 0 at the end. */
@@ -80,15 +81,16 @@ static bool names_column(const struct csv_table *t, struct slice name, int colum
     return is_position || csv_same_name(name, t->header.cells[column]);
 }
 
-static int find_named(const struct csv_table *t, const char *names, bool with_dropped, int *column,
-                      struct fault *fault)
+/* Passes over the columns that are set in either array. */
+static int find_named(const struct csv_table *t, const char *names, const bool *passed,
+                      const bool *also_passed, int *column, struct fault *fault)
 {
     *column = CSV_NO_COLUMN;
     while (*names != '\0' && *column == CSV_NO_COLUMN) {
         struct slice name = next_name(&names);
 
         for (int i = 0; i < t->header.n_cells; i++) {
-            if (!names_column(t, name, i) || (!with_dropped && csv_is_dropped(t, i))) {
+            if (!names_column(t, name, i) || passed[i] || also_passed[i]) {
                 continue;
             }
             if (*column != CSV_NO_COLUMN) {
@@ -105,7 +107,23 @@ static int find_named(const struct csv_table *t, const char *names, bool with_dr
 int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
                          struct fault *fault)
 {
-    return find_named(t, names, false, column, fault);
+    return find_named(t, names, t->ignored, t->mapped, column, fault);
+}
+
+int csv_table_find_any(const struct csv_table *t, const char *names, int *column,
+                       struct fault *fault)
+{
+    return find_named(t, names, t->ignored, t->ignored, column, fault);
+}
+
+int csv_table_map(struct csv_table *t, const char *names, int *column, struct fault *fault)
+{
+    const int rc = csv_table_find_any(t, names, column, fault);
+
+    if (*column != CSV_NO_COLUMN) {
+        t->mapped[*column] = true;
+    }
+    return rc;
 }
 
 int csv_table_find_dropped(const struct csv_table *t, const char *names)
@@ -113,7 +131,7 @@ int csv_table_find_dropped(const struct csv_table *t, const char *names)
     struct fault twice;
     int column;
 
-    find_named(t, names, true, &column, &twice);
+    find_named(t, names, t->mapped, t->mapped, &column, &twice);
     return csv_is_dropped(t, column) ? column : CSV_NO_COLUMN;
 }
 
@@ -154,9 +172,9 @@ static int check_rival(const struct csv_table *t, int column, int rival, const c
     }
     return csv_cell_error(t, rival, fault,
                           "differs from '%.*s' in column %.*s, and either could be meant; "
-                          "remove one%s%s",
+                          "remove one, or choose with %s",
                           csv_excerpt(value, 32), value.base, csv_excerpt(name, 32), name.base,
-                          option != NULL ? ", or choose with " : "", option != NULL ? option : "");
+                          option);
 }
 
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
@@ -166,7 +184,7 @@ int csv_table_check_rivals(struct csv_table *t, int column, const char *names, c
     struct fault unreadable; /* the main pass reports errors */
 
     for (int i = 0; column != CSV_NO_COLUMN && i < t->header.n_cells; i++) {
-        if (i != column && !t->ignored[i] && !t->used[i] &&
+        if (i != column && !t->ignored[i] && !t->used[i] && !t->mapped[i] &&
             csv_name_in(t->header.cells[i], names)) {
             rivals[n++] = i;
         }
@@ -176,20 +194,14 @@ int csv_table_check_rivals(struct csv_table *t, int column, const char *names, c
             rc = check_rival(t, column, rivals[i], option, fault);
         }
     }
-    for (int i = 0; i < n && rc == 0; i++) {
+    for (int i = 0; i < n; i++) {
         csv_table_use(t, rivals[i]);
+        t->in_doubt[column] = t->in_doubt[rivals[i]] = rc != 0;
     }
-    return n > 0 && csv_table_rewind(t, fault) != 0 ? -1 : rc;
-}
-
-int csv_table_find(struct csv_table *t, const char *names, int *column, struct fault *fault)
-{
-    char option[64];
-
-    snprintf(option, sizeof option, "--map %.*s=COLUMN", (int)strcspn(names, "|"), names);
-    return csv_table_find_first(t, names, column, fault) != 0
-               ? -1
-               : csv_table_check_rivals(t, *column, names, option, fault);
+    if (rc != 0 && csv_defer(t, fault, "") != 0) {
+        return -1;
+    }
+    return n > 0 ? csv_table_rewind(t, fault) : 0;
 }
 
 /* Rates how likely a row is to be the header. The column names that the caller expects count most.
@@ -322,6 +334,20 @@ static bool is_ignored(const struct csv_table *t, int column)
     return false;
 }
 
+/* With a list of causes, the table is read on in an encoding that suits every byte of the file. */
+static int check_encoding(struct csv_table *t, struct fault *fault)
+{
+    const char *encoding = t->options.encoding, *provisional;
+
+    if ((encoding == NULL && t->options.causes == NULL) ||
+        csv_check_encoding(t->file, encoding, &provisional, fault) == 0) {
+        return 0;
+    }
+    t->options.encoding = provisional;
+    t->lacks_encoding = encoding == NULL;
+    return provisional != NULL ? csv_defer(t, fault, "--encoding NAME") : -1;
+}
+
 int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *options,
                    struct fault *fault)
 {
@@ -350,7 +376,7 @@ int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *op
         return fault_set(fault, "separator is '%s'; expected one punctuation character or tab",
                          separators);
     }
-    if (find_header(t, separators, line, fault) != 0 ||
+    if (check_encoding(t, fault) != 0 || find_header(t, separators, line, fault) != 0 ||
         (t->header.line > 1 && (load_header(t, fault) != 0 || csv_check_above(t, fault) != 0)) ||
         load_header(t, fault) != 0) {
         return -1;
@@ -472,7 +498,7 @@ int csv_table_next(struct csv_table *t, struct fault *fault)
     if (csv_check_below(t, fault) != 0) {
         return -1;
     }
-    if (t->row.n_cells > t->width) {
+    if (t->row.n_cells > t->width && !(t->options.has_notes && !csv_has_figure(&t->row))) {
         return fault_set(fault,
                          "line %" PRIu64 " has %d cells, but the header in line %" PRIu64
                          " has %d; quote values that contain the separator, or give each column "

@@ -7,12 +7,12 @@
  * is an error that names the line, and the option that would decide. values.c has the details.
  *
  * Two columns are rivals if both have a name of the same field, such as `id` and `user_id`.
- * csv_table_find refuses a file whose rivals differ, because either column could be meant. An empty
+ * A file whose rivals differ is refused, because either column could be meant. An empty
  * cell in the column that is not read contradicts nothing.
  *
- * The caller opens the table, finds its columns, marks those with amounts and dates (struct
- * csv_convention), and then reads the rows. One thread. Unless stated otherwise, an int result is
- * 0, or -1 with the fault set. */
+ * The caller opens the table, finds its columns (fields.h), marks those with amounts and dates
+ * (struct csv_convention), and then reads the rows. One thread. Unless stated otherwise, an int
+ * result is 0, or -1 with the fault set. */
 #ifndef FLORIN_CSV_TABLE_H
 #define FLORIN_CSV_TABLE_H
 
@@ -29,6 +29,8 @@ enum { CSV_NO_COLUMN = -1, CSV_HEADER_SEARCH_ROWS = 50 };
 #define CSV_TEXT         "#TEXT!" /* precedes text such as 25.000, which is no stored number */
 #define CSV_LINE_BREAK   '\v'     /* stands for a line break */
 
+struct csv_causes;
+
 /* The user's options as typed; NULL means detect. The strings must outlive the table. */
 struct csv_options {
     const char *encoding;
@@ -41,6 +43,8 @@ struct csv_options {
     bool spreadsheet;     /* the file holds a workbook's raw values */
     bool own_footers;     /* the caller counts lines such as "(2 rows)", so they are not skipped */
     bool one_cell_is_row; /* an id alone can be data, and looks like a title */
+    bool has_notes;       /* a row without a number or date may be wider than the header */
+    bool has_no_ids;      /* the user cannot set literal_ids */
     int64_t now_ms;       /* Unix time */
 
     /* Recognizes the column names that the caller expects, to locate the header. */
@@ -52,8 +56,9 @@ struct csv_options {
     bool (*is_preamble)(const struct csv_row *header, const struct csv_row *row);
     const void *context;
 
-    const char *ignore; /* columns to leave out, as in "note|column 3"; or NULL */
-    bool fine;          /* amounts are read as csv_number_style.fine describes */
+    const char *ignore;        /* columns to leave out, as in "note|column 3"; or NULL */
+    bool fine;                 /* amounts are read as csv_number_style.fine describes */
+    struct csv_causes *causes; /* see causes.h; NULL: the first cause ends the reading */
 };
 
 /* Which of two readings a file uses: decimal point or comma, day or month first. */
@@ -67,15 +72,18 @@ struct csv_convention {
 
 struct csv_table {
     struct csv_row header, row;
-    bool merged[CSV_COLUMNS_MAX];  /* the row shares this cell with a row above */
-    bool typed[CSV_COLUMNS_MAX];   /* the cell had the mark CSV_TEXT */
-    bool wrapped[CSV_COLUMNS_MAX]; /* the cell had a CSV_LINE_BREAK, which is now a space */
-    bool ignored[CSV_COLUMNS_MAX]; /* named by the option `ignore`; no field is found there */
-    bool used[CSV_COLUMNS_MAX];    /* marked by csv_table_use */
-    int width;                     /* the most cells that a row may have */
-    uint64_t repeat_line;          /* the latest line that has repeated the header, or 0 */
-    uint64_t n_titles;             /* the rows above the header that were skipped */
-    bool has_short_line;           /* a row so far has ended its line before the last column */
+    bool merged[CSV_COLUMNS_MAX];   /* the row shares this cell with a row above */
+    bool typed[CSV_COLUMNS_MAX];    /* the cell had the mark CSV_TEXT */
+    bool wrapped[CSV_COLUMNS_MAX];  /* the cell had a CSV_LINE_BREAK, which is now a space */
+    bool ignored[CSV_COLUMNS_MAX];  /* named by the option `ignore`; no field is found there */
+    bool used[CSV_COLUMNS_MAX];     /* marked by csv_table_use */
+    bool mapped[CSV_COLUMNS_MAX];   /* by csv_table_map */
+    bool in_doubt[CSV_COLUMNS_MAX]; /* one of two rivals that differ; it counts as unread */
+    bool lacks_encoding;            /* a deferred cause: what is not ASCII may be read wrongly */
+    int width;                      /* the most cells that a row may have */
+    uint64_t repeat_line;           /* the latest line that has repeated the header, or 0 */
+    uint64_t n_titles;              /* the rows above the header that were skipped */
+    bool has_short_line;            /* a row so far has ended its line before the last column */
     bool in_major_units[CSV_COLUMNS_MAX]; /* the header was found to name no minor unit */
     char separator;
     struct csv_convention amounts, dates;
@@ -126,20 +134,24 @@ int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken
 bool csv_name_in(struct slice name, const char *names);
 bool csv_same_name(struct slice a, struct slice b); /* likewise for one name */
 
-/* Finds the column of a field, or CSV_NO_COLUMN. `names` has the field's own name first, and then
- * its other names. This is csv_table_find_first, followed by csv_table_check_rivals with the advice
- * to use --map. Call it before reading rows. */
-int csv_table_find(struct csv_table *t, const char *names, int *column, struct fault *fault);
-
-/* Finds the column of the first of `names` that the header has, or CSV_NO_COLUMN. Fails if two
- * columns have that name. "column 3" is a position, unless a header has that name. */
+/* Finds the column of the first of `names` that the header has, or CSV_NO_COLUMN. It passes over
+ * mapped columns. Fails if two columns have that name. "column 3" is a position, unless a header
+ * has that name. */
 int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
                          struct fault *fault);
 
+/* Likewise, but finds a mapped column too. */
+int csv_table_find_any(const struct csv_table *t, const char *names, int *column,
+                       struct fault *fault);
+
+/* Finds the column that the user has named for a field, and marks it as mapped. Call it
+ * for all such columns before finding the others. */
+int csv_table_map(struct csv_table *t, const char *names, int *column, struct fault *fault);
+
 /* Fails if a rival, which is another column with one of `names` that is not ignored or used, has a
- * value that differs from that of `column` in some row. The error advises `option`, unless that is
- * NULL. If there is a rival, this reads rows and then rewinds the table. A rival that never differs
- * counts as used. */
+ * value that differs from that of `column` in some row. The error advises `option`, and is
+ * deferred (causes.h). If there is a rival, this reads rows and then rewinds the table. A rival
+ * that never differs counts as used. */
 int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
                            struct fault *fault);
 

@@ -14,6 +14,7 @@
 
 #include <ctype.h>
 
+#include "statemachine/files/csv/causes.h"
 #include "statemachine/files/csv/headers.h"
 
 enum { PLACES_MAX = 18 };
@@ -97,6 +98,11 @@ bool csv_has_fraction(struct slice text)
     return mark != NULL && without_point_zero(text).len == text.len;
 }
 
+bool csv_names_minor_unit(struct slice header)
+{
+    return csv_header_matches(header, minor_units);
+}
+
 int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
                        int scale, nanos *out, struct fault *fault)
 {
@@ -112,13 +118,14 @@ int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, st
         return -1;
     }
     if (places == CSV_NO_UNIT && *out != 0 && scale > 0 && !t->in_major_units[column]) {
-        if (csv_header_matches(t->header.cells[column], minor_units)) {
-            return csv_cell_error(
+        if (csv_names_minor_unit(t->header.cells[column])) {
+            csv_cell_error(
                 t, column, fault,
                 "may be in minor units; set amount_scale (--amount-scale) to 2 for cents, or to 0 "
                 "for "
                 "whole units. For currencies with different minor units, name a column of "
                 "decimal places in unit_column (--map unit=COLUMN)");
+            return csv_ask(t, fault, CSV_UNIT_OPTION);
         }
         t->in_major_units[column] = true;
     }

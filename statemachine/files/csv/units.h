@@ -6,6 +6,8 @@
 
 enum { CSV_NO_UNIT = -1 };
 
+#define CSV_UNIT_OPTION "--amount-scale N" /* as in struct csv_cause */
+
 /* What the user has said about the unit of the amounts. */
 struct csv_unit {
     int column; /* gives each row's unit; or CSV_NO_COLUMN */
@@ -24,6 +26,9 @@ int csv_minor_places(struct slice currency, int scale);
  * for 35.50 and 35.00, but not for 3550.0. A mark before three digits may separate thousands, so it
  * does not count. */
 bool csv_has_fraction(struct slice text);
+
+/* True for a header such as amount_cents. */
+bool csv_names_minor_unit(struct slice header);
 
 /* Like csv_amount, but converts minor units. If the user has named no unit and `scale` is above 0,
  * it refuses a nonzero amount under a header such as amount_cents. 0, or -1 with the fault set. */

@@ -3,9 +3,21 @@
 
 #include "statemachine/base/utf8.h"
 
+/* Whether the text can be shown, although the file's encoding may be unknown. */
+static bool is_certain(const struct csv_table *t, struct slice text)
+{
+    for (size_t i = 0; t->lacks_encoding && i < text.len; i++) {
+        if ((unsigned char)text.base[i] >= 0x80) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void csv_unread_add_cell(struct csv_unread *u, const struct csv_table *t, int column)
 {
-    const struct slice value = csv_text(t, column);
+    const struct slice cell = csv_text(t, column);
+    const struct slice value = is_certain(t, cell) ? cell : slice_of("...");
 
     if (value.len > 0 && u->lines[column] == 0) {
         u->n_columns++;
@@ -17,7 +29,8 @@ void csv_unread_add_cell(struct csv_unread *u, const struct csv_table *t, int co
 
 static bool is_open(const struct csv_unread *u, const struct csv_table *t, int column)
 {
-    return !t->used[column] && !t->ignored[column] && u->lines[column] == 0;
+    return (!t->used[column] || t->in_doubt[column]) && !t->ignored[column] &&
+           u->lines[column] == 0;
 }
 
 static void add_row(struct csv_unread *u, const struct csv_table *t, int except)
@@ -55,8 +68,8 @@ const char *csv_column_label(const struct csv_table *t, int column,
                              char label[static CSV_LABEL_MAX + 1])
 {
     const struct slice name = t->header.cells[column];
-    bool is_usable = name.len <= CSV_LABEL_MAX && utf8_printable(name) &&
-                     strpbrk(name.base, "'|") == NULL && name.base[0] != '-' &&
+    bool is_usable = name.len <= CSV_LABEL_MAX && utf8_printable(name) && is_certain(t, name) &&
+                     strpbrk(name.base, "'|\"") == NULL && name.base[0] != '-' &&
                      csv_same_name(name, name);
 
     for (int i = 0; is_usable && i < t->header.n_cells; i++) {

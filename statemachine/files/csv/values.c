@@ -13,7 +13,7 @@
  *
  * Otherwise the value is an error that names the option. A wrong guess could change an amount a
  * thousandfold, or end a self-exclusion early. */
-#include "statemachine/files/csv/table.h"
+#include "statemachine/files/csv/causes.h"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */
 
@@ -152,9 +152,10 @@ static int read_number(struct csv_table *t, int column, struct slice text, struc
                       : choose(t, &t->amounts, valid, true, BOTH);
     }
     if (reading == BOTH) {
-        return csv_cell_error(t, column, fault,
-                              "is ambiguous; set decimal (--decimal) to point or comma, whichever "
-                              "starts the fraction");
+        csv_cell_error(t, column, fault,
+                       "is ambiguous; set decimal (--decimal) to point or comma, whichever "
+                       "starts the fraction");
+        return csv_ask(t, fault, "--decimal MARK");
     }
     if (reading == 0 && csv_check_formula(t, column, fault) != 0) {
         return -1;
@@ -256,8 +257,9 @@ int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault
     }
     *out = values[reading == SECOND];
     if (reading == BOTH || may_start_with_year(t, text, *out)) {
-        return csv_cell_error(t, column, fault,
-                              "is ambiguous; set date_order (--date-order) to dmy, mdy or ymd");
+        csv_cell_error(t, column, fault,
+                       "is ambiguous; set date_order (--date-order) to dmy, mdy or ymd");
+        return csv_ask(t, fault, "--date-order ORDER");
     }
     return is_buddhist_year(*out)
                ? csv_cell_error(t, column, fault,

@@ -49,5 +49,5 @@ export async function diskShare(node) {
 export function importPlayers(cluster, count, currencyOf = () => 'EUR') {
   const rows = Array.from({ length: count }, (_, i) => `p${i},${currencyOf(i)},1000000\n`);
   const file = cluster.write('players.csv', `player,currency,balance\n${rows.join('')}`);
-  return cluster.ctlOk('import', 'players', file);
+  return cluster.ctlOk('import', 'players', file, '--amount-scale', 0);
 }

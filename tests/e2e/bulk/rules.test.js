@@ -212,6 +212,8 @@ test('a wrong request starts nothing, and names its fault', async () => {
   const selecting = (select) => ({ operation: 'void', provider: 'demo', file: undefined, select });
   for (const [change, message] of [
     [csv('player,currency,amount,status\n@,EUR,5,declined\n'), /line 2 has 'declined' in the unread column 'status'/],
+    [csv('player,currency,amount,Prüfung,a,b\n@,EUR,5,zurück,x,y\n'), /'zurück' in the unread column 'Prüfung'.*Also unread: 'a', 'b'/],
+    [csv('player,currency,cashback_cents\n@,EUR,3550\n', { amount_column: 'cashback_cents' }), /'3550' may be in minor units/],
     [csv('player,currency,amount\n@,EUR,5\nother,EUR,1\n@,EUR,6\n'), /lines 2 and 4 have the same player/],
     [csv('player,amount\n@,5\n'), /no column 'currency'.*--currency/],
     [csv('player,currency,amount\n@,USD,5\n'), /line 2.*'USD' is no currency/],

@@ -105,6 +105,8 @@ test('debit and credit columns replace the amount', async () => {
     ',MerchantPayout,,,',
   ];
   await agrees(adyen);
+  const further = ['Settlement Flow', 'Funds Destination', 'Net Credit (BC)', 'Balance Currency', 'Split Settlement', 'Authorised Date TimeZone', 'Card BIN', 'MID'];
+  assert.equal((await agrees([`${adyen[0]},${further}`, `${adyen[1]},Acquiring,Merchant,59.10,EUR,x,CET,411111,7`])).agrees, true);
   const refunded = await compare([...adyen, 'pi_1,Refunded,EUR,10.00,']);
   assert.equal(refunded.currencies[0].net_effect, '-10.00000');
 

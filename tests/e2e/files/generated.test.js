@@ -119,7 +119,7 @@ async function outcome(from, file, ...flags) {
 
 test('every unread column is named, and the file is read with the options as printed', async () => {
   const odd = ['#', '%', 'a|b', "player's", '-x', '비고', 'x'.repeat(70), 'holder_id', 'decimals', 'rolled_back', 'segment'];
-  const printed = (text) => [...text.matchAll(/--ignore '([^']*)'/g)].flatMap((found) => found[1].split('|'));
+  const printed = (text) => [...text.split('\n  florinctl ')[0].matchAll(/--ignore '([^']*)'/g)].flatMap((found) => found[1].split('|'));
   const ignoring = (names) => names.flatMap((name) => ['--ignore', name]);
   for (let n = 0; n < N; n++) {
     const headers = [...ordinaryHeaders(), ...times(int(2), () => pick(odd))];

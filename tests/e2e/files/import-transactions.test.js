@@ -242,7 +242,7 @@ test('each row has its own result', async () => {
 
 test('an import that is killed finishes when it is repeated', async () => {
   const ROUNDS = 4000;
-  const lines = Array.from({ length: ROUNDS }, (_, i) => `bet,k${i},ann,EUR,1,demo,,k${i}\nwin,v${i},ann,EUR,2,demo,k${i},k${i}`);
+  const lines = Array.from({ length: ROUNDS }, (_, i) => `bet,k${i},ann,EUR,1,demo,,k${i}\nwin,v${i},ann,EUR,2.00,demo,k${i},k${i}`);
   const head = async () => (await cluster.ok('auditor', 'GET', '/v1/ledger/position')).seq;
   const before = await head();
   // The node applies the first batch, and florinctl dies before it hears so.

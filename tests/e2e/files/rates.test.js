@@ -51,7 +51,7 @@ test('a column that could be the unit is read or refused', async () => {
 
 test('a rate is rounded to nine places, and turned round if that would leave too few digits', async () => {
   for (const [rate, expected] of [['0.9216589861751152', 'EUR 0.921658986 BTC'], ['1.0000000005', 'EUR 1.000000001 BTC'],
-    ['1.00000000049999999999999', 'EUR 1 BTC'], ['1.31147541E-05', 'EUR 0.000013115 BTC'], ['0.000001234', 'EUR 0.000001234 BTC'],
+    ['1.00000000049999999999999', 'EUR 1 BTC'], [`0.${'3'.repeat(50)}`, 'EUR 0.333333333 BTC'], ['1.31147541E-05', 'EUR 0.000013115 BTC'], ['0.000001234', 'EUR 0.000001234 BTC'],
     ['0.0000012345', 'BTC 810044.552450385 EUR']]) {
     assert.deepEqual(await read(['date,BTC', `2026-03-02,${rate}`]), [`02 ${expected}`]);
   }
@@ -66,7 +66,8 @@ for (const [name, lines, flags, expected] of [
   ['the ECB\'s data portal', ['KEY,FREQ,CURRENCY,CURRENCY_DENOM,TIME_PERIOD,OBS_VALUE,DECIMALS,UNIT,UNIT_MULT',
     'EXR.D.USD.EUR.SP00.A,D,USD,EUR,2026-03-02,1.15,4,USD,0'], [], ['02 EUR 1.15 USD']],
   ['Norges Bank', [SDMX, 'B;SEK;Swedish krona;NOK;Norwegian krone;2;2;Hundreds;2026-03-02;97.25',
-    'B;USD;US dollar;NOK;Norwegian krone;4;0;Units;2026-03-02;9.8125', 'B;AUD;Australian dollar;NOK;Norwegian krone;4;0;Units;2026-03-02;6.5'],
+    'B;USD;US dollar;NOK;Norwegian krone;4;0;Units;2026-03-02;9.8125', 'B;AUD;Australian dollar;NOK;Norwegian krone;4;0;Units;2026-03-02;6.5',
+    'B;TWI;Trade weighted krone;NOK;Norwegian krone;2;0;Units;2026-03-02;131.25', 'B;I44;Import weighted krone;NOK;Norwegian krone;2;0;Units;2026-03-02;120.5'],
   [], ['02 SEK 0.9725 NOK', '02 USD 9.8125 NOK']],
   ['the Czech year', ['Datum|1 AUD|1 EUR|100 JPY', '02.03.2026|14,100|24,500|13,750'],
     ['--base', 'CZK', '--invert', '--decimal', 'comma', ...map('date=Datum')], ['02 EUR 24.5 CZK', '02 JPY 0.1375 CZK']],
@@ -112,6 +113,21 @@ test('a cell "currency" makes no header, and the rows of a foreign table are not
   }
   await refused(['Currency,2026-03-02', 'JPY,150.25', 'Waehrung,2026-03-17', 'SEK,10.5'], /line 3/);
   await refused(['Datum,Kurs', '2026-03-03,10.6', ...table], /line 1 is above the header in line 3/);
+});
+
+test('a rate before --from and a note below the table refuse nothing', async () => {
+  const table = ['date,USD', '2026-03-02,1.15'];
+  assert.deepEqual(await read([...table, '2026-03-01,0'], '--from', '2026-03-02'), ['02 EUR 1.15 USD']);
+  for (const note of ['Source: the bank, Frankfurt', 'Rates are indicative, unofficial, and late']) {
+    assert.deepEqual(await read([...table, note, 'All rights reserved']), ['02 EUR 1.15 USD']);
+    await refused([...table, note, '2026-03-03,1.16'], /line 3/);
+  }
+  await refused([...table, 'yesterday,1.16'], /line 3.*not a date/);
+});
+
+test('a mapped column is no other field', async () => {
+  assert.deepEqual(await read(['date,currency,amount', '2026-03-02,USD,365'], '--base', 'SEK', '--invert', ...map('rate=amount')), ['02 USD 365 SEK']);
+  assert.deepEqual(await read(['date,rate,amount', '2026-03-02,1.15,365'], ...map('USD=rate', 'JPY=amount')), ['02 EUR 1.15 USD', '02 EUR 365 JPY']);
 });
 
 test('a file that needs an option names it', async () => {

@@ -46,7 +46,7 @@ test('a column of units is read once it is mapped', async () => {
 
 test('an empty column needs no option, but one late value does', async () => {
   const lines = (last) => ['player,balance,iso', ...times(1500, (i) => `p${i},1,${i === 1400 ? last : ['', 'NULL', '-'][i % 3]}`)];
-  assert.deepEqual(await totals(lines(''), ...usd), ['1500.00']);
+  assert.deepEqual(await totals(lines(''), ...usd, '--amount-scale', 0), ['1500.00']);
   assert.match((await run(lines('JPY'), ...usd)).stderr, /line 1402 has 'JPY'/);
 });
 
@@ -166,6 +166,42 @@ test('mapped amounts without a fraction need a scale, whatever their header', as
   assert.deepEqual(await totals(lines, ...map, '--amount-scale', 2), ['35.00']);
   assert.deepEqual(await totals([...lines, 'c,USD,5.00'], ...map), ['3505.00']);
   assert.deepEqual(await totals([lines[0], 'a,JPY,1000'], ...map), ['1000']);
+});
+
+test('twenty whole amounts need a unit, unless a balance has a fraction or the currency has none', async () => {
+  const file = (count, row) => ['player,currency,balance,deposit_limit_day', ...times(count, (i) => `whole${i},${row}`)];
+  assert.deepEqual(await totals(file(19, 'USD,3550,')), ['67450.00']);
+  for (const row of ['USD,3550,', 'USD,0,5000', 'USD,3550,50.00']) assert.match((await run(file(20, row))).stderr, /no amount has a fraction[^]*--amount-scale N\n$/);
+  assert.deepEqual(await totals(file(20, 'USD,35.50,100')), ['710.00']);
+  assert.deepEqual(await totals(file(20, 'JPY,3550,')), ['71000']);
+});
+
+test('a refusal gives the true cause, and its remedy', async () => {
+  const named = ['player,currency,status', 'player,USD,blocked'];
+  assert.match((await run(named, '--dry-run')).stderr, /line 2, column player: 'player' is also a column's name.*--literal-ids/);
+  assert.equal(JSON.parse((await run(named, '--dry-run', '--literal-ids')).stdout).blocked, 1);
+  assert.match((await run(['player,currency,balance', 'a,USD,-5.50'])).stderr, /is negative.*--map debt=COLUMN/);
+  for (const added of ['b,USD,7.25\r\n', '\ufeffb,USD,7.25\r\n']) {
+    const joined = Buffer.concat([Buffer.from('player,currency,balance\na,USD,5.50\n'), Buffer.from(added, 'utf16le')]);
+    const { stderr } = await cluster.ctl('import', 'players', cluster.write('p.csv', joined));
+    assert.match(stderr, /line 3 is UTF-16 text.*save each part as CSV UTF-8/);
+    assert.doesNotMatch(stderr, /--encoding/);
+  }
+});
+
+test("a label's column is a field only if it is mapped to that too", async () => {
+  const [lines, map] = [['player,status', 'a1,blocked'], ['--dry-run', '--map', 'label.old=status']];
+  assert.match((await run(lines, ...map)).stderr, /is a label, but has the name of a field; add --map 'status=status'/);
+  assert.equal(JSON.parse((await run(lines, ...map, '--map', 'status=status')).stdout).blocked, 1);
+});
+
+test('the command that ends a refusal has no secret, and asks for each mark', async () => {
+  const key = cluster.keys.platform;
+  const { stderr } = await run(['player;currency;balance;self_excluded_until;note', 'a;USD;1,250;03/04/2099;x'], '--key', key);
+  assert.match(stderr, /--key KEY .*--map 'FIELD=note' --decimal MARK --date-order ORDER\n$/);
+  assert.ok(!stderr.includes(key.split('.')[1]));
+  const ended = await run(['Account,4711', 'player,balance,balance', 'a,1.50,2.50']);
+  assert.match(ended.stderr, /both named[^]*line 1 is above the header[^]*--header-line LINE\n$/);
 });
 
 test('every reader names all its unread columns, and takes --strict', async () => {

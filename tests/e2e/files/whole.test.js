@@ -1,11 +1,14 @@
 // Joins, cuts and decorates files for every reader. The law: each row of data is read with every cell
 // that has a value, or the run names that row or column. A file that is only decorated is read.
+// A second generator draws units, encodings, mappings and a back office's further columns. Its law: a run gives the
+// clean file's result, or names every cause and ends with a command that, once filled in, gives that result.
 // SEED and N choose other and more files.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
-import { startCluster } from '../support/cluster.js';
-import { seededRandom } from '../support/util.js';
+import { BUILD, startCluster } from '../support/cluster.js';
+import { run as runProgram, seededRandom } from '../support/util.js';
+import { encode } from './support.js';
 
 const SEED = Number(process.env.SEED ?? 1);
 const N = Number(process.env.N ?? 90);
@@ -15,7 +18,7 @@ const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
 await cluster.ctlOk('currency', 'add', 'USD', 2);
 const times = (length, make) => Array.from({ length }, (_, i) => make(i));
-await cluster.ok('platform', 'POST', '/v1/imports/players', { players: times(ROWS_MAX, (i) => ({ id: `known${i}` })) });
+await cluster.ok('platform', 'POST', '/v1/imports/players', { players: [...times(ROWS_MAX, (i) => ({ id: `known${i}` })), { id: 'Jürgen' }] });
 
 const sum = (rows, column) => rows.reduce((total, row) => total + Number(row[column]), 0);
 const RESTRICTIONS = ['frozen', 'withdrawals_locked', 'closed'];
@@ -192,8 +195,158 @@ Object.entries(READERS).forEach(([name, reader], index) => test(`a file is read 
   }
 }));
 
+// ---- Units, encodings and mappings ----
+
+const IMPORT_NAMES = 'player player_id user_id currency currency_code amount';
+const totalOf = ({ currencies }) => Number(currencies[0].total);
+
+/**
+ * `names` are all built-in names of columns. `text` is the column that gets the name Jürgen, and `rival` a field and
+ * two of its names. `money` is a column that may have whole numbers, and `asks` says that those need a unit.
+ */
+const EXPORTS = {
+  players: {
+    ...READERS.players,
+    command: () => ['import', 'players', '--dry-run', '--existing', 1],
+    names: `${IMPORT_NAMES} id balance opening_balance status until status_until self_excluded_until excluded_until segment rule_set unit
+      time_zone same_person_as debt deposit_limit_day weekly_stake_limit loss_limit_monthly net_deposit_used_day`,
+    text: 'player', rival: ['player', 'id', 'user_id'], money: 'balance', asks: true,
+    meaning: (rows) => [rows.length, sum(rows, 'balance'), 1, 0],
+    read: (result) => [result.blocked, totalOf(result), result.existing, result.limits],
+  },
+  transactions: {
+    ...READERS.transactions,
+    names: `${IMPORT_NAMES} at created_at booked_at timestamp unit type transaction_type id transaction_id provider gateway bet bet_id
+      original original_id reference ref_id round round_id game game_id kind spins`,
+    text: 'player', rival: ['id', 'id', 'transaction_id'], money: 'amount', asks: true,
+  },
+  restrictions: { ...READERS.restrictions, names: 'player player_id user_id segment restriction', text: 'player', rival: ['player', 'player', 'user_id'] },
+  rates: {
+    ...READERS.rates,
+    command: () => ['rates', 'import', '--dry-run', '--base', 'EUR', '--invert'],
+    row: (i) => ({ ...READERS.rates.row(i), rate: `${365 + i}` }),
+    names: `date day time_period currency currency_code quote quote_cur quote_currency to_currency target_currency rate exchange_rate obs_value
+      base base_cur base_currency currency_denom from_currency source_currency units unit amount quantity nominal exponent unit_mult`,
+    rival: ['rate', 'rate', 'exchange_rate'],
+  },
+  weights: { ...READERS.weights, names: 'provider provider_id provider_code game game_id game_code percent weight', text: 'game', rival: ['game', 'game', 'game_id'] },
+  statement: {
+    ...READERS.statement,
+    names: `id transaction_id transaction_uuid txn_id tx_id type transaction_type action player player_id user user_id currency currency_code
+      amount time timestamp date_time at created_at time_utc date created_utc created time_zone tz debit debit_amount credit credit_amount
+      round round_id bet bets bet_amount stake win wins won win_amount payout status`,
+    text: 'id', rival: ['id', 'id', 'txn_id'], money: 'amount',
+    meaning: (rows) => [sum(rows, 'amount'), rows.map(({ id }) => id).filter((id) => id.startsWith('t')).length, rows.length],
+    read: ({ currencies, differences, rows }) => [Number(currencies[0].file), differences.filter(({ id }) => id.startsWith('t')).length, rows],
+  },
+  bulk: {
+    command: () => ['bulk', 'correction', 'job', '--reason', 'Cashback', '--dry-run', '--file'],
+    row: (i) => ({ player: `known${i}`, currency: 'USD', amount: `${100 + i}.25` }),
+    names: 'player player_id user user_id currency amount id reference notices state seq',
+    text: 'player', rival: ['player', 'player', 'user_id'], money: 'amount',
+    meaning: (rows) => sum(rows, 'amount'),
+    read: (result) => Number((result.preview ?? result).totals[0].amount),
+  },
+};
+
+/** Returns the file, the options with which a user begins, the causes of a refusal, and the answer to each placeholder. */
+function generateExport({ int, pick }, reader, n) {
+  const rows = times(20 + int(10), reader.row);
+  const [done, causes, flags, answers] = [[], [], [], new Map()];
+  const does = (name, odds) => int(odds) === 0 && done.push(name);
+  const columns = Object.keys(rows[0]).map((field) => ({ field, header: field, cell: (row) => row[field] }));
+  const columnOf = (field) => columns.find((column) => column.field === field);
+  const addStray = (header, cell) => {
+    columns.splice(int(columns.length + 1), 0, { header, cell });
+    answers.set(`--map 'FIELD=${header}'`, `--ignore '${header}'`);
+  };
+  if (reader.text) pick(rows)[reader.text] = 'Jürgen';
+
+  if (reader.money && does('whole amounts', 2)) {
+    const inCents = reader.asks && does('cents', 2);
+    if (inCents) columnOf(reader.money).cell = (row) => Math.round(100 * row[reader.money]);
+    else for (const row of rows) row[reader.money] = `${Math.floor(row[reader.money])}`;
+    if (reader.asks) causes.push(/no amount has a fraction/);
+    answers.set('--amount-scale N', `--amount-scale ${inCents ? 2 : 0}`);
+  }
+  const hasRival = reader.rival && does('two columns of one field', 3);
+  if (hasRival) {
+    const [field, ...names] = reader.rival;
+    const [own, other] = int(2) ? names : names.toReversed();
+    columnOf(field).header = own;
+    answers.set(`--map 'FIELD=${own}'`, `--map ${field}=${own}`);
+    addStray(other, (_, i) => 900 + i);
+    causes.push(/either could be meant/);
+  }
+  // The names take turns, so that the default N reaches each one.
+  const names = reader.names.split(/\s+/);
+  const [name, column] = [names[n % names.length], pick(columns.filter(({ field }) => field && !(hasRival && field === reader.rival[0])))];
+  const holder = columns.find(({ header }) => header === name);
+  if (!holder || (holder !== column && holder.field && !(hasRival && holder.field === reader.rival[0]))) {
+    if (holder) flags.push('--map', `${holder.field}=${holder.header = column.header}`);
+    flags.push('--map', `${column.field}=${column.header = name}`);
+    done.push(holder ? 'swapped names' : 'mapped');
+  }
+  if (does('unread column', 3)) {
+    addStray('Stufe', () => pick(['gold', 'Grün']));
+    causes.push(/Stufe/);
+  }
+  const lines = [columns.map(({ header }) => header), ...rows.map((row, i) => columns.map(({ cell }) => cell(row, i)))].map((cells) => cells.join(';'));
+  if (does('account above', 3)) {
+    lines.unshift('Account;4711');
+    causes.push(/line 1 is above the header/);
+    answers.set('--header-line LINE', '--header-line 2');
+  }
+  const [text, encoding] = [`${lines.join('\r\n')}\r\n`, pick(['UTF-8', 'UTF-8', 'cp1252'])];
+  const isMarked = encoding === 'UTF-8' && does('mark', 4);
+  const isTold = Boolean(does('--encoding', 3));
+  if (isTold) flags.push('--encoding', 'cp1252');
+  if (text.includes('ü') && !isMarked && isTold === (encoding === 'UTF-8')) {
+    causes.push(isTold ? /is valid UTF-8/ : /is not valid UTF-8/);
+    done.push(isTold ? 'stale encoding' : 'unknown encoding');
+  }
+  answers.set('--encoding NAME', `--encoding ${encoding}`);
+  return { text, bytes: encoding === 'UTF-8' ? (isMarked ? '\ufeff' : '') + text : encode(text, encoding), rows, flags, causes, answers, done };
+}
+
+const shell = (command) => runProgram('bash', ['--norc', '-c', command], { cwd: cluster.dir, env: { ...cluster.env, PATH: `${BUILD}:${process.env.PATH}` } });
+
+Object.entries(EXPORTS).forEach(([name, reader], index) => test(`an export is read as its clean file is, in two attempts at most (${name})`, async () => {
+  const random = seededRandom(SEED * 100 + 50 + index);
+  const failures = [];
+  for (let n = 0; n < N / 2; n++) { // most files take two runs
+    const { text, bytes, rows, flags, causes, answers, done } = generateExport(random, reader, n);
+    let outcome = await cluster.ctl('--json', ...reader.command(), cluster.write("the office's.csv", bytes), ...flags);
+    const first = outcome.stderr;
+    try {
+      if (outcome.code === 2) {
+        assert.ok(causes.length > 0, 'a clean file is refused');
+        assert.deepEqual(causes.filter((cause) => !cause.test(first)), [], 'a cause is not named');
+        const command = first.trimEnd().split('\n').at(-1).trim();
+        assert.match(command, /^florinctl [a-z]/, 'no command');
+        assert.doesNotMatch(command, /--ignore|--amount-scale \d/, 'a choice is filled in');
+        assert.equal(command.includes('--encoding NAME'), done.some((each) => each.endsWith(' encoding')), 'the encoding is no choice');
+        outcome = await shell([...answers].reduce((filled, [placeholder, answer]) => filled.replace(placeholder, answer), command));
+        assert.notEqual(outcome.code, 2, `the second attempt is refused: ${outcome.stderr}`);
+        done.push(`${name} in two attempts`);
+      } else {
+        // A statement with an unread column is compared, and its result names the column.
+        assert.deepEqual(causes.filter((cause) => !cause.test(JSON.parse(outcome.stdout).unread_columns ?? '')), [], 'a doubtful file is read');
+      }
+      assert.deepEqual(reader.read(JSON.parse(outcome.stdout)), reader.meaning(rows), 'the file is misread');
+    } catch (error) {
+      failures.push(`${error.message.split('\n')[0]}: ${done.join(', ')}; ${flags.join(' ')}\n${text.split('\r\n').slice(0, 3).join('\n')}\n${first}`);
+    } finally {
+      for (const each of done) reached.add(each);
+    }
+  }
+  assert.equal(failures.length, 0, `SEED=${SEED}\n${failures.join('\n')}`);
+}));
+
 test('every case has occurred', () => {
-  const cases = ['empty column', 'ignored column', 'further column', 'odd name', 'title', 'preamble', '--header-line', 'rows above the header',
+  const cases = ['whole amounts', 'cents', 'two columns of one field', 'mapped', 'swapped names', 'unread column', 'account above', 'mark',
+    'stale encoding', 'unknown encoding', ...Object.keys(EXPORTS).map((name) => `${name} in two attempts`),
+    'empty column', 'ignored column', 'further column', 'odd name', 'title', 'preamble', '--header-line', 'rows above the header',
     'above: wider', 'above: other separator', 'changed file first', 'empty row', 'footer', 'cut',
     ...Object.keys(CHANGES).map((change) => `joined: ${change}`), ...Object.keys(READERS).flatMap((name) => [`${name} read`, `${name} refused`])];
   assert.deepEqual(cases.filter((each) => !reached.has(each)), []);

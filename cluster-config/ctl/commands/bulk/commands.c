@@ -1,5 +1,5 @@
-/* The commands `bulk ...`. The server reads the file and selects the wins, so these commands only
- * send the request, and have run.c do the rest. */
+/* The commands `bulk ...`. The server reads the file's rows and selects the wins, so these commands
+ * only send the request, and have run.c do the rest. */
 #include <sodium.h>
 #include <unistd.h>
 
@@ -8,6 +8,7 @@
 #include "cluster-config/ctl/commands/bulk/run.h"
 #include "cluster-config/ctl/files/input.h"
 #include "statemachine/base/alloc.h"
+#include "statemachine/files/bulk_table.h"
 #include "statemachine/types/staff/bulk.h"
 
 /* Takes over `body`. */
@@ -50,10 +51,12 @@ static void put_contents(json_t *file, struct slice bytes, bool has_encoding)
     free(base64);
 }
 
-static int put_map(const struct ctl *ctl, json_t *file)
+static int put_map(const struct ctl *ctl, json_t *file, const char *headers[static BULK_COLUMNS])
 {
-    static const char *const fields[] = {"player_column", "currency_column", "amount_column",
-                                         "id_column", NULL};
+    static const char *const fields[BULK_COLUMNS + 1] = {[BULK_PLAYER] = "player_column",
+                                                         [BULK_CURRENCY] = "currency_column",
+                                                         [BULK_AMOUNT] = "amount_column",
+                                                         [BULK_ID] = "id_column"};
     const char *pair;
 
     for (size_t i = 0; (pair = ctl_option_at(ctl, "map", i)) != NULL; i++) {
@@ -70,8 +73,40 @@ static int put_map(const struct ctl *ctl, json_t *file)
                             "currency, amount or id",
                             pair);
         }
+        headers[field - fields] = pair + len + 1;
     }
     return CTL_OK;
+}
+
+/* A node names only a file's first cause, so the columns are found here too. Any other error is
+ * left to the node. */
+static int check_causes(const struct ctl *ctl, const struct input *in, const char *const *headers,
+                        const json_t *body)
+{
+    const char *name = ctl_text(body, "operation");
+    char command[32], *job = (char *)ctl_text(body, "id");
+    struct csv_causes *causes = in->causes;
+    enum bulk_operation operation = BULK_VOID;
+    struct bulk_table found;
+    struct fault other;
+
+    while (strcmp(bulk_operation_name(operation), name) != 0) {
+        operation++;
+    }
+    const struct bulk_form form = {bulk_moves_money(operation), bulk_names_entries(operation),
+                                   operation == BULK_RESOLVE, ctl_flag(ctl, "currency"), headers};
+    const int rc = bulk_table_open(&found, in->file, &form, input_options(ctl, in), &other);
+
+    csv_table_close(&found.table);
+    if (rc != 0 || csv_causes_count(causes) == 0) {
+        return CTL_OK;
+    }
+    ctl_fail(CTL_USAGE, "no job was started, for these causes. An unread column may say that a row "
+                        "must be left out");
+    snprintf(command, sizeof command, "bulk %s", name);
+    causes->n_unshown = csv_causes_count(causes);
+    input_suggest(ctl, causes, command, &job, 1);
+    return CTL_USAGE;
 }
 
 static int put_input(const struct ctl *ctl, const char *name, const struct input *in, json_t *body)
@@ -92,12 +127,15 @@ static int put_input(const struct ctl *ctl, const char *name, const struct input
     }
     char *bytes = xmalloc(in->size);
     const bool is_whole = pread(fileno(in->file), bytes, in->size, 0) == (ssize_t)in->size;
+    const char *headers[BULK_COLUMNS] = {0};
+    int rc =
+        is_whole ? put_map(ctl, file, headers) : ctl_fail(CTL_USAGE, "%s: cannot read it", name);
 
-    if (is_whole) {
+    if (rc == CTL_OK && (rc = check_causes(ctl, in, headers, body)) == CTL_OK) {
         put_contents(file, (struct slice){bytes, in->size}, options.encoding != NULL);
     }
     free(bytes);
-    return is_whole ? put_map(ctl, file) : ctl_fail(CTL_USAGE, "%s: cannot read it", name);
+    return rc;
 }
 
 static int put_file(const struct ctl *ctl, const char *name, json_t *body)

@@ -14,7 +14,7 @@
 #include "cluster-config/ctl/files/import/player_file.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-enum { UUID_DIGITS_MIN = 24, CASE_LOOK_UPS_MAX = 32 };
+enum { UUID_DIGITS_MIN = 24, CASE_LOOK_UPS_MAX = 32, WHOLE_AMOUNTS_MIN = 20 };
 
 /* Returns the length of the UUID with which `text` starts, or 0. Without hyphens, a UUID is a run
  * of 24 or more hex digits whose length is a multiple of 8, which covers other binary ids too. That
@@ -98,6 +98,8 @@ int player_file_id(struct player_file *f, int field, struct slice *out, struct f
                        "has a UUID in capitals, which is another id than in lower case; set --%s "
                        "to lower if requests send it in lower case, or else to keep",
                        case_option(field));
+        csv_ask(&f->table, doubt,
+                field < IMPORT_TYPE ? "--player-uuid-case CASE" : "--uuid-case CASE");
     }
     return 0;
 }
@@ -238,9 +240,10 @@ static int read_dash(const struct player_file *f, int column, const struct impor
     const char *meaning = ctl_option(f->ctl, "dash");
 
     if (meaning == NULL && f->table.row.padded_dash && c != NULL) {
-        return csv_cell_error(&f->table, column, fault,
-                              "is ambiguous; set --dash to zero if it allows nothing, as in an "
-                              "accounting format, or to none if there is no limit");
+        csv_cell_error(&f->table, column, fault,
+                       "is ambiguous; set --dash to zero if it allows nothing, as in an "
+                       "accounting format, or to none if there is no limit");
+        return csv_ask(&f->table, fault, "--dash MEANING");
     }
     if (meaning != NULL && strcmp(meaning, "zero") == 0 && c != NULL) {
         *out = 0;
@@ -259,6 +262,36 @@ static void note_scaled(struct player_file *f, int field, const struct import_cu
                  f->table.row.line, csv_excerpt(cell, 32), cell.base, nanos_format(amount, 0, text),
                  c->code);
     }
+}
+
+static void note_amount(struct player_file *f, int field, nanos amount)
+{
+    const bool has_fraction =
+        amount % nanos_unit(0) != 0 || csv_has_fraction(player_file_text(f, field));
+
+    f->all_amounts.count++;
+    f->all_amounts.has_fraction |= has_fraction;
+    f->main_amounts.count += field == IMPORT_BALANCE;
+    f->main_amounts.has_fraction |= field == IMPORT_BALANCE && has_fraction;
+}
+
+/* No header tells whether 1000 means 1000.00 or 10.00. A few whole amounts under one of Florin's
+ * own names are what a person types, and twenty are an export. Whole limits beside balances such as
+ * 35.50 are ordinary. */
+int player_file_check_unit(const struct player_file *f, struct fault *fault)
+{
+    const struct import_amounts *own = &f->main_amounts, *all = &f->all_amounts;
+    const uint64_t own_min = f->mapped[IMPORT_BALANCE] != NULL ? 1 : WHOLE_AMOUNTS_MIN;
+    const bool are_whole = (own->count >= own_min && !own->has_fraction) ||
+                           (all->count >= WHOLE_AMOUNTS_MIN && !all->has_fraction);
+
+    if (!are_whole || f->unit.places != CSV_NO_UNIT || f->unit.column != CSV_NO_COLUMN) {
+        return 0;
+    }
+    fault_set(fault,
+              "no amount has a fraction. If they are in cents, set --amount-scale 2 or --map "
+              "unit=COLUMN; --amount-scale 0 confirms whole units");
+    return csv_ask(&f->table, fault, CSV_UNIT_OPTION);
 }
 
 int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
@@ -284,13 +317,18 @@ int player_file_amount(struct player_file *f, int field, const struct import_cur
         return -1;
     }
     note_scaled(f, field, c, *out);
-    if (field == IMPORT_BALANCE && c->scale > 0 && *out > 0) {
-        f->has_amount = true;
-        f->has_fraction |= csv_has_fraction(player_file_text(f, field));
+    if (c->scale > 0 && *out > 0) {
+        note_amount(f, field, *out);
     }
     nanos unit = nanos_unit((unsigned)c->scale);
     if (*out < 0) {
-        return csv_cell_error(t, column, fault, "is negative; amounts must be zero or more");
+        return csv_cell_error(
+            t, column, fault, "is negative; %s",
+            f->form == &player_form && field == IMPORT_BALANCE
+                ? "if the player owes it, move it without its sign to a column of "
+                  "its own, and give --map debt=COLUMN"
+                : "amounts must be zero or more, so remove the sign if it only "
+                  "shows the direction");
     }
     if (*out % unit != 0) {
         return csv_cell_error(t, column, fault, "has more than the %d decimal places of %s",

@@ -56,7 +56,7 @@ enum player_field {
 
 /* The columns of one kind of file. */
 struct import_form {
-    const char *names[IMPORT_FIELDS]; /* as csv_table_find takes them; NULL: no such field */
+    const char *names[IMPORT_FIELDS]; /* as in struct csv_field */
     const char *unread_advice;        /* as input_advice.text */
     /* Optional. The values by which a column says that a row is not booked yet, or NULL. */
     const char *(*pending_words)(struct slice header);
@@ -141,9 +141,12 @@ struct player_file {
     /* For each id of this row that has a UUID in capitals: the spelling that was not chosen. */
     struct slice other_case[IMPORT_FIELDS];
     unsigned case_look_ups;
-    /* Whether any balance or transaction's amount so far was above zero, and whether any of those
-     * had a fraction. Only currencies with decimal places count. */
-    bool has_amount, has_fraction;
+    /* The amounts above zero so far, in currencies with decimal places: all of them, and those that
+     * are balances or the amounts of transactions. */
+    struct import_amounts {
+        uint64_t count;
+        bool has_fraction;
+    } all_amounts, main_amounts;
     int request_error; /* the exit code of a failed look-up, already printed */
 };
 
@@ -151,6 +154,9 @@ struct player_file {
 int player_file_open(struct player_file *f, struct ctl *ctl, const struct import_form *form,
                      const struct input *input, struct fault *fault);
 void player_file_close(struct player_file *f);
+
+/* Call this after reading all amounts. Fails if they may be in minor units. */
+int player_file_check_unit(const struct player_file *f, struct fault *fault);
 
 /* Interprets the row that csv_table_next has read. Asks the cluster about each new currency and
  * rule set. */

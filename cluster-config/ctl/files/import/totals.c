@@ -214,6 +214,7 @@ int totals_survey(struct totals *t, struct player_file *f, struct fault *fault)
         t->rare_traits |= (uint64_t)(n <= t->rows / 2 && n <= 10 + t->rows / 20) << i;
     }
     f->empty_balances = 0;
+    f->all_amounts = f->main_amounts = (struct import_amounts){0};
     t->surveyed = rc == 0; /* an invalid row is left to the validation */
     if (!t->surveyed || meaning == NULL || line == 0 ||
         (!footer && (labelled || mark_totals(t, f)))) {
