@@ -27,11 +27,37 @@ test('a click on a column ranks all pages and shards, and the download follows',
   await tab.see('p59', first());
   await rank();
   await tab.see('p57', first());
-  const text = readFileSync((await tab.download('CSV')).path, 'utf8');
+  const file = await tab.download('CSV');
+  const text = readFileSync(file.path, 'utf8');
+  assert.match(file.name, /_lowest-100-by-ggr\.csv$/);
   assert.deepEqual(text.split('\r\n').slice(1, 3).map((line) => line.split(',')[0]), ['p57', 'p00']);
   await tab.look('ranking');
   await tab.main.getByRole('button', { name: 'Show all rows' }).click();
   await tab.see('p00', first());
+});
+
+test('a column that is zero on this page ranks too, and “Show all rows” undoes the currency', async (t) => {
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await tab.open('reports', { name: 'players' });
+  await tab.look('ranking-zero');
+  await tab.card('Figures').locator('.note').getByRole('button', { name: 'Wins', exact: true }).click();
+  await tab.see('p57', tab.card('Figures').locator('tbody tr').first());
+  assert.match(tab.page.url(), /currency=EUR/);
+  await tab.navigate(() => tab.button('Show all rows').click());
+  assert.doesNotMatch(tab.page.url(), /currency=|sort=|ranking/);
+});
+
+test("the chart keeps two providers' games of one name apart", async (t) => {
+  await home.ctlOk('provider', 'add', 'acme', '--require-session', 'no');
+  home.keys.acme = await home.addKey('acme', 'provider');
+  for (const [who, amount] of [['provider', '3'], ['acme', '5']]) {
+    await home.ok(who, 'POST', '/v1/bets', { id: `of-${who}`, player: 'p00', currency: 'EUR', amount, game: 'slots' });
+  }
+  const tab = await testTab(t, browser, home.nodes[0], 'platform');
+  await tab.open('reports', { name: 'ggr', group_by: 'provider,game' });
+  const labels = await tab.page.evaluate(() => Object.values(globalThis.Chart.instances).at(-1).data.labels);
+  assert.deepEqual(labels.filter((name) => name.startsWith('slots')), ['slots · acme', 'slots · demo']);
+  await tab.look('chart-games');
 });
 
 test("a player's page shows and sets labels", async (t) => {

@@ -28,7 +28,7 @@ for (const player of ['Dębski', 'qa']) await post('provider', 'bets', { id: `b-
 await post('provider', 'wins', { id: 'prize', player: 'Dębski', currency: 'EUR', amount: '2', kind: 'promo' });
 
 const tab = await openTab(browser, cluster.nodes[0], 'platform');
-after(() => tab.assertNoErrors(/status of 400|ERR_UPLOAD_FILE_CHANGED/));
+after(() => tab.assertNoErrors(/status of 40[09]|ERR_UPLOAD_FILE_CHANGED/));
 const { at: booked } = await cluster.ok('platform', 'GET', '/v1/transactions/k1?gateway=kasse');
 const choose = (files) => tab.navigate(() => tab.page.locator('input[type=file]').setInputFiles(files));
 const reconcile = () => tab.navigate(() => tab.button('Reconcile').click());
@@ -83,7 +83,7 @@ test("the issuer's next statement needs no mapping, and has florinctl's period",
   await tab.open('reconciliation');
   await choose(writeStatement('20,00'));
   await tab.navigate(() => tab.fill({ 'Issued by': 'gateway/kasse' }));
-  await tab.see('last statement in this browser');
+  await tab.see('last such statement in this browser');
   await tab.look('statement-recalled');
   await reconcile();
   await tab.see('The statement of kasse agrees with the ledger.');
@@ -96,18 +96,72 @@ test("the issuer's next statement needs no mapping, and has florinctl's period",
   await tab.see(`from ${start} to ${end} UTC`);
 });
 
-test('rows above the header are skipped only with a click, which is not remembered', async () => {
-  const buffer = Buffer.from('Account,4711\nid,currency,amount\nd1,EUR,100.00\n');
-  for (let round = 0; round < 2; round++) {
-    await tab.open('reconciliation');
-    await choose({ name: 'bank.csv', mimeType: 'text/csv', buffer });
-    await tab.see(/Line 1 is above the header in line 2.*set “Header line” to 2/);
-    await tab.look('statement-above');
-    await tab.button('Skip all above line 2').click();
-    await tab.see('ID column');
+const chooseText = async (name, ...lines) => {
+  await tab.open('reconciliation');
+  await choose({ name, mimeType: 'text/csv', buffer: Buffer.from(lines.join('\n')) });
+};
+
+test('rows above the header are skipped with a click, and again only above the same columns', async () => {
+  const lines = ['Account,4711', 'id,currency,amount', 'd1,EUR,100.00'];
+  await chooseText('bank.csv', ...lines);
+  await tab.see(/Line 1 is above the header in line 2.*set “Header line” to 2/);
+  await tab.look('statement-above');
+  await tab.button('Skip all above line 2').click();
+  await tab.see('ID column');
+  await reconcile();
+  await chooseText('bank.csv', ...lines);
+  await reconcile();
+  await tab.see('(title)');
+  await chooseText('bank.csv', ...lines.slice(1));
+  await reconcile();
+  await tab.see(/1 row read.*0 skipped/);
+});
+
+test('each kind of statement keeps its mapping, and an old error goes', async () => {
+  const kinds = [
+    [['Runde,currency,bet,win', 'r1,EUR,7.00,0'], 'Round', 'Runde'],
+    [['Nummer,type,currency,amount', 'b-2,bet,EUR,7.00'], 'ID', 'Nummer'],
+  ];
+  for (const [lines, field, column] of kinds) {
+    await chooseText('demo.csv', ...lines);
+    await tab.button('Reconcile').click();
+    await tab.main.locator('.notice.bad').waitFor();
+    await tab.fill({ [`${field} column`]: column });
+    await tab.loaded();
+    assert.equal(await tab.main.locator('.notice.bad').count(), 0);
+    await reconcile();
+  }
+  for (const [lines] of kinds) {
+    await chooseText('demo.csv', ...lines);
+    await tab.look('statement-kind');
     await reconcile();
     await tab.see('differs from the ledger');
   }
+});
+
+test("times are in the console's zone, and a difference that a colleague has resolved shows as that", async (t) => {
+  await tab.page.evaluate(() => localStorage.setItem('florin.zone', 'Europe/Malta'));
+  t.after(() => tab.page.evaluate(() => localStorage.removeItem('florin.zone')));
+  await chooseText('bank.csv', 'id,currency,amount,time', 'z1,EUR,5.50,2026-03-01 00:30:00');
+  await reconcile();
+  await tab.see('from 2026-03-01 00:00:00 to 2026-03-02 00:00:00 Europe/Malta');
+  await tab.button('Inspect').click();
+  await tab.see('2026-03-01 00:30:00 Europe/Malta', tab.dialog);
+  await tab.look('statement-zone');
+  await tab.button('Close', tab.dialog).click();
+
+  await cluster.ctl('reconcile', cluster.write('z.csv', 'id,currency,amount,time\nz1,EUR,5.50,2026-03-01T00:30:00+01:00\n'), '--gateway', 'bank', '--save', 'offset');
+  await tab.open('reconciliation');
+  await tab.see('2026-03-01 00:00:00 Europe/Malta', row(/^offset/));
+  await tab.look('statement-list');
+  await tab.follow('offset');
+  const confirm = await tab.prepare('Resolve', { Note: 'Mine' }, tab.main);
+  await post('platform', 'reconciliations/offset/resolve', { differences: [1], note: 'Theirs' });
+  await confirm.click();
+  await tab.see('A colleague has resolved this in the meantime', tab.dialog);
+  await tab.see(/Every difference.*Theirs/);
+  await tab.look('statement-resolved');
+  await tab.button('Close', tab.dialog).click();
 });
 
 test('a filter of a long result says what it has not searched', async () => {
@@ -204,4 +258,24 @@ test('Overview shows yen without decimals, and Set rate says when a rate lapses'
   await tab.button('Set rate').click();
   await tab.see('up to 7 further days', tab.dialog);
   await tab.look('set-rate');
+});
+
+test('converted totals and yen look as on other pages, and a rate of BTC changes no default', async () => {
+  await cluster.ctlOk('currency', 'add', 'BTC', 8);
+  const day = (days) => new Date(Date.parse(booked) + days * 86_400_000).toISOString().slice(0, 10);
+  const rates = (base, currency, rate, ...days) => post('operator', 'rates', { base, rates: days.map((each) => ({ date: day(each), currency, rate })) });
+  await rates('BTC', 'EUR', '76250.5', -40);
+  await rates('EUR', 'JPY', '163.7', -1, 0, 31);
+  await tab.open('month-end', { month: booked.slice(0, 7), tz: 'UTC' });
+  await tab.see(/[\d,]+\.\d\d EUR/, tab.stat('Total liability'));
+  await tab.see('9,000', tab.card('Tie-outs in JPY'));
+  assert.doesNotMatch(await tab.card('Tie-outs in JPY').innerText(), /\d\.\d/);
+  await tab.look('month-end-amounts');
+  await tab.open('reports', { name: 'payments', from: day(0), to: day(0), tz: 'UTC', in: 'EUR' });
+  assert.doesNotMatch(await tab.main.innerText(), /\.\d{3}/);
+  await tab.look('report-converted');
+  await tab.open('setup', { section: 'rates' });
+  await tab.fill({ Month: day(31).slice(0, 7) });
+  await tab.see(day(31));
+  await tab.look('rates-later');
 });

@@ -44,6 +44,8 @@ export function resolveDifferences(id, differences) {
     title: `Resolve ${plural(numbers.length, 'difference')}`,
     effect: 'Records your note under your name. No money moves, and the note cannot be changed.',
     success: 'Resolved.',
+    staleCode: 'difference_resolved',
+    errors: { stale: `A colleague has resolved ${numbers.length > 1 ? 'one of these' : 'this'} in the meantime, so your note was not saved. The list now shows theirs.` },
     fields: reasonField('Note'),
     prepare: ({ reason: note }) => ({
       call: {

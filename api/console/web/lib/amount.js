@@ -61,6 +61,24 @@ function placesOfCurrency(currency) {
   return standardPlaces.get(currency) ?? 2;
 }
 
+const ISO_CODES = new Set(Intl.supportedValuesOf('currency'));
+
+/** @param {string} code False for a coin such as BTC. */
+export const isNationalCurrency = (code) => ISO_CODES.has(code);
+
+/**
+ * Rounds a converted amount, half away from zero, to the places of its currency. A coin keeps all its places.
+ * @param {string} amount
+ * @param {string} [currency]
+ */
+export function rounded(amount, currency = '') {
+  const places = placesOfCurrency(currency);
+  if (!isNationalCurrency(currency) || fractionOf(amount).length <= places) return amount;
+  const [whole, fraction] = sum([absolute(amount), `0.${'0'.repeat(places)}5`]).split('.');
+  const size = places > 0 ? `${whole}.${fraction.slice(0, places)}` : whole;
+  return amount.startsWith('-') ? negate(size) : size;
+}
+
 /**
  * The decimal places that an amount keeps although they are zeros: three for KWD, if the ledger has them.
  * @param {string} amount

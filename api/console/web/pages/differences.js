@@ -13,7 +13,7 @@ import { personLink, playerLink, searchLink, transactionLink } from '../ui/links
 import { paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import {
-  badge, button, card, clipped, facts, money, muted, notice, stats, time,
+  badge, button, card, clipped, facts, money, muted, notice, stats, zonedTime,
 } from '../ui/widgets.js';
 
 export const PAGE_ROWS = 50;
@@ -57,7 +57,7 @@ function sideOf(difference, side) {
     return amount &&
       div({}, name !== 'amount' && `${label(name)} `, money(amount, difference.currency));
   });
-  if (parts.some(Boolean)) return [parts, time(difference[`${side}_time`])];
+  if (parts.some(Boolean)) return [parts, zonedTime(difference[`${side}_time`])];
   return difference.kind !== 'duplicated' && muted('Absent');
 }
 
@@ -89,7 +89,7 @@ function inspect(result, differences, index, dialog = openDialog('Difference')) 
       ['Detail', detail],
       ['Possibly paid by', settleLink(result, difference)],
       ['Resolved by', personLink(difference.resolved_by)],
-      ['Resolved', time(difference.resolved_at)],
+      ['Resolved', zonedTime(difference.resolved_at)],
       ['Note', difference.note],
     ]),
     h('footer', {}, muted(`${index + 1} of ${differences.length}`), steps,

@@ -132,7 +132,7 @@ function tieOutCards(books, query) {
   /** @param {ReturnType<typeof tieOuts>[number]} check */
   const result = (check) => (check.right === undefined ? muted('Not checked') : badge(resultOf(check)));
   return currencies.map((currency) => card(`Tie-outs in ${currency}`, [
-    table(tieOuts(books, currency), [
+    table(tieOuts(books, currency).map((check) => ({ ...check, currency })), [
       { title: 'These must be equal', cell: (check) => check.text, class: 'wrap' },
       { title: 'First', amount: (check) => check.left },
       { title: 'Second', amount: (check) => check.right },

@@ -1,6 +1,6 @@
 // What a month earned, beside the month before.
 /** @import {Params, Report, Row} from '../lib/types.js' */
-import { formatMoney, isZero } from '../lib/amount.js';
+import { formatMoney, isZero, rounded } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { addDays } from '../lib/time.js';
@@ -52,9 +52,11 @@ export async function readResults(query, month) {
 export function resultCards(results, query) {
   if (results.length === 0) return div('card', empty('No results', 'No money had moved by the end of this month.', 'report'));
   const earlier = monthName(addDays(query.from, -1).slice(0, 7)).split(' ')[0];
+  /** @type {(amount: string, currency: string) => HTMLElement} A report without a row has given a bare 0. */
+  const shown = (amount, currency) => money(amount === '0' ? rounded('0.000', currency) : amount, currency);
   return results.map(({ currency, promoWins, figures }) => card(`Results in ${currency}`, [
     div('results', stats(figures.map(({ title, amount, before }) =>
-      [title, money(amount, currency), [`${earlier}: `, money(before, currency)]]))),
+      [title, shown(amount, currency), [`${earlier}: `, shown(before, currency)]]))),
     h('p', 'note', 'GGR is stakes less wins. NGR is GGR less the bonus cost',
       !isZero(promoWins) && ` and promotional wins of ${formatMoney(promoWins, currency)}`,
       '. Adjustments, corrections and write-offs are not deducted. A positive adjustment or correction was paid to players.'),

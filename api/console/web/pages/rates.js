@@ -4,7 +4,7 @@ import { formatAmount, parseAmount } from '../lib/amount.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, h } from '../lib/dom.js';
 import { can } from '../lib/session.js';
-import { today } from '../lib/time.js';
+import { addDays, today } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { inform, perform } from '../ui/dialog.js';
 import { dateInput, field, filtered, input, select } from '../ui/form.js';
@@ -13,6 +13,8 @@ import { MONTH_PATTERN, lastDay, recentMonths } from '../ui/period.js';
 import { RATE_AGE_DAYS, ratePairs, readRates, reportingCurrency } from '../ui/rates.js';
 import { table } from '../ui/table.js';
 import { button, empty, notice } from '../ui/widgets.js';
+
+const DAYS_AHEAD_MAX = 31;
 
 async function setRate() {
   const codes = await currencyCodes();
@@ -61,7 +63,8 @@ const rateTable = (rates) =>
 
 /** @param {Params} params */
 export const ratesSection = (params) =>
-  filtered(field('Month', select('month', recentMonths(), params.month)), ({ month }) => div('card',
+  filtered(field('Month', select('month', recentMonths(addDays(today(), DAYS_AHEAD_MAX + 1)),
+    params.month ?? today().slice(0, 7))), ({ month }) => div('card',
     MONTH_PATTERN.test(month) ? load(() => readRates(`${month}-01`, lastDay(month)), rateTable)
       : empty('Choose a month', 'This link has none.', 'alert'),
     h('p', 'note', 'A day without a rate takes the latest one of the 7 days before it. For a file, ' +

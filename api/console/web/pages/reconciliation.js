@@ -15,7 +15,7 @@ import { isWorkbook, workbookAdvice } from '../ui/upload.js';
 import { button, notice, pageHeader } from '../ui/widgets.js';
 import { reconciliationResult, unsavedDifferences } from './differences.js';
 import { backLink, savedList, savedPage } from './saved-reconciliations.js';
-import { statementSetup } from './statement-setup.js';
+import { statementSetup, suggestIssuer } from './statement-setup.js';
 
 const FILE_BYTES_MAX = 2 ** 30;
 const DIFFERENCES_MAX = 1000;
@@ -38,7 +38,7 @@ function dropZone(earlier) {
     } else if (file.size > FILE_BYTES_MAX) {
       fill(problem, notice('bad', `${file.name} is larger than 1 GiB. Split it by period.`));
     } else {
-      current = { settings: {}, columns: {}, ...earlier, file, result: undefined, unread: undefined };
+      current = { settings: {}, columns: {}, ...earlier, file, result: undefined, unread: undefined, hasLocalTimes: false };
       goTo('columns');
     }
   }
@@ -60,13 +60,16 @@ function dropZone(earlier) {
   return [problem, target];
 }
 
-async function readIssuers() {
+/** @param {Job} job */
+async function readIssuers(job) {
   const [providers, gateways] =
     await Promise.all([principalIds('provider'), principalIds('gateway')]);
-  return [
+  const issuers = [
     ...providers.map((id) => [`provider/${id}`, id]),
     ...gateways.map((id) => [`gateway/${id}`, `${id} (gateway)`]),
   ];
+  await suggestIssuer(job, issuers);
+  return issuers;
 }
 
 /**
@@ -106,7 +109,7 @@ export function reconciliationPage(params) {
   if (params.step === 'file') return fileAgain(job);
   if (!job.result || params.step !== 'result') {
     const steps = { reconcile: () => reconcile(job), askAgain: () => goTo('file') };
-    return load(readIssuers, (issuers) => statementSetup(job, issuers, steps));
+    return load(() => readIssuers(job), (issuers) => statementSetup(job, issuers, steps));
   }
   const call = { method: 'POST', path: '/reconciliations', body: job.file };
   /** @param {string} format */

@@ -3,7 +3,7 @@
 /** @import {Params, Report, Row} from '../lib/types.js' */
 /** @import {Column} from '../ui/table.js' */
 import { accountName } from '../lib/accounts.js';
-import { isZero, sum } from '../lib/amount.js';
+import { isZero, rounded, sum } from '../lib/amount.js';
 import { download } from '../lib/api.js';
 import { bonusPart } from '../lib/bonus.js';
 import { div, fill, h } from '../lib/dom.js';
@@ -22,6 +22,17 @@ import { closingColumn, withClosing } from './exceptions.js';
 const AXES =
   ['kind', 'day', 'week', 'month', 'game', 'provider', 'gateway', 'player', 'campaign', 'segment',
     'account', 'currency'];
+
+/**
+ * @param {Report} report
+ * @returns {Report} Downloads keep every digit.
+ */
+export function roundConverted(report) {
+  const amounts = report.in ? report.columns.filter(({ type }) => type === 'amount') : [];
+  const rows = report.rows.map((row) =>
+    ({ ...row, ...Object.fromEntries(amounts.map(({ name }) => [name, row[name] && rounded(row[name], report.in)])) }));
+  return { ...report, rows };
+}
 
 /** @param {string} term Such as "-wins". */
 const columnIn = (term) => term.replace('-', '');
@@ -58,17 +69,38 @@ export function reportTotals(rows, always, sums) {
 /**
  * @param {Row[]} rows
  * @param {string} axis
- * @param {boolean} isRanked
  * @returns {string[]} Days without a row are included, so that time runs evenly.
  */
-function axisValues(rows, axis, isRanked) {
-  const values = [...new Set(rows.map((row) => row[axis]))];
-  if (isRanked) return values;
-  values.sort();
+function axisValues(rows, axis) {
+  const values = [...new Set(rows.map((row) => row[axis]))].sort();
   if (axis !== 'day') return values;
   const days = [];
   for (let day = values[0]; day <= values.at(-1); day = addDays(day, 1)) days.push(day);
   return days;
+}
+
+/** @type {Record<string, ((value: string) => string) | undefined>} */
+const AXIS_FORMATS = { day: formatDay, week: formatDay, kind: label, account: accountName };
+
+/**
+ * @param {string} axis
+ * @param {string | null} value
+ */
+const axisLabel = (axis, value) => (value === null ? 'None' : AXIS_FORMATS[axis]?.(value) ?? value);
+
+/**
+ * A ranking has a bar for each row of its table. So have games, because two providers may use one name.
+ * @param {Row[]} rows Of one currency.
+ * @param {string} axis
+ * @param {boolean} isRanked
+ * @returns {{name: string, rows: Row[]}[]}
+ */
+function barsOf(rows, axis, isRanked) {
+  if (!isRanked && axis !== 'game') {
+    return axisValues(rows, axis).map((value) => ({ name: axisLabel(axis, value), rows: rows.filter((row) => row[axis] === value) }));
+  }
+  const keys = AXES.filter((name) => name === axis || rows.some((row) => row[name] !== rows[0][name]));
+  return rows.map((row) => ({ name: keys.map((name) => axisLabel(name, row[name])).join(' · '), rows: [row] }));
 }
 
 /**
@@ -84,14 +116,10 @@ export function reportChart({ rows }, bars, partial, isRanked = false) {
   const plot = div('slot');
 
   function draw() {
-    const own = rows.filter((row) => row.currency === choice.value);
-    const values = axisValues(own, axis, isRanked);
-    const groups = values.map((value) => own.filter((row) => row[axis] === value));
+    const groups = barsOf(rows.filter((row) => row.currency === choice.value), axis, isRanked);
     const series = bars.map((name) =>
-      ({ name: label(name), values: groups.map((group) => sum(group.map((row) => row[name]))) }));
-    const format = { day: formatDay, week: formatDay, kind: label, account: accountName }[axis];
-    fill(plot,
-      barChart(values.map((value) => format?.(value) ?? value ?? 'None'), series, choice.value));
+      ({ name: label(name), values: groups.map((group) => sum(group.rows.map((row) => row[name]))) }));
+    fill(plot, barChart(groups.map(({ name }) => name), series, choice.value));
   }
 
   draw();
@@ -175,15 +203,17 @@ export function reportTable({ report, columns: all, rows, as_of_seq, shards }, t
   if (report === 'statement') return statementTable(rows, tz);
   // A report that has both columns gives the same figure in each.
   const columns = all.filter(({ name }) => name !== 'shortfalls' || !all.some((other) => other.name === 'written_off'));
-  const unused = columns.filter(({ name, type }) =>
+  const unused = columns.filter(({ name, type }) => !ranking?.(name).ranked &&
     rows.every((row) => (type === 'amount' ? isZero(row[name]) : !row[name])));
-  const omitted = unused.map(({ name }) => label(name)).join(', ');
+  const omitted = unused.flatMap(({ name, type }, i) => [i > 0 && ', ', ranking && type !== 'text'
+    ? h('button', { type: 'button', class: 'in-text', title: `Rank by ${label(name)}`, onclick: ranking(name).rank }, label(name))
+    : label(name)]);
   const positions = shards?.map((shard) => `${formatCount(shard.as_of_seq)} (${shard.id})`);
   return [
     table(rows, columns.filter((column) => !unused.includes(column))
       .map((column) => ({ ...columnOf(column), ...(column.type !== 'text' && ranking?.(column.name)) }))),
     h('p', 'note', `As of ledger entry ${positions?.join(', ') ?? formatCount(as_of_seq)}.`,
-      omitted && ` Zero or empty in these rows: ${omitted}.`),
+      unused.length > 0 && [' Zero or empty in these rows: ', ...omitted, '.']),
   ];
 }
 
@@ -196,7 +226,8 @@ export const downloadButtons = (name, currentQuery, { classes, stem = name } = {
   Object.entries({ csv: 'CSV', xlsx: 'Excel' }).map(([format, text]) =>
     button([icon('download'), text], () => {
       const query = currentQuery();
-      const parts = [stem, query.player, query.from, query.to].filter(Boolean);
+      const parts = [stem, query.player, query.from, query.to,
+        query.sort && `${query.order === 'lowest' ? 'lowest' : 'top'}-${query.top}-by-${query.sort}`].filter(Boolean);
       return download({ path: `/reports/${name}`, query: { ...query, format } },
         `${parts.join('_')}.${format}`);
     }, classes));

@@ -1,5 +1,5 @@
 // Chooses a report, its period, zone and grouping, and downloads it.
-/** @import {Params} from '../lib/types.js' */
+/** @import {Params, Query} from '../lib/types.js' */
 import { get } from '../lib/api.js';
 import { currencyCodes } from '../lib/catalogue.js';
 import { div, fill, h } from '../lib/dom.js';
@@ -11,7 +11,7 @@ import { load, paged } from '../ui/load.js';
 import { allTimeLink, periodFields } from '../ui/period.js';
 import { rememberedSegmentFields, segmentLink, segmentNotice, segmentQuery } from '../ui/segments.js';
 import { button, card, empty, notice, pageHeader, tabs } from '../ui/widgets.js';
-import { filteredDownloads, reportChart, reportTable, reportTotals } from './report-views.js';
+import { filteredDownloads, reportChart, reportTable, reportTotals, roundConverted } from './report-views.js';
 
 /**
  * `groups` are values of `group_by`, the default first. `bars` and `totals` name columns. Each of
@@ -97,7 +97,8 @@ function filterFields({ name, groups }, params, currencies) {
 }
 
 const TOP = '100';
-const UNRANKED = { sort: '', order: '' };
+/** `for_ranking` is in the address if a click on a column, and not the user, has chosen the currency. */
+const UNRANKED = { sort: '', order: '', for_ranking: '' };
 
 /** @param {Params} changes */
 function showAgain(changes) {
@@ -116,31 +117,34 @@ const rankingOf = (query, currency) => (/** @type {string} */ name) => ({
   rank: () => showAgain({
     sort: name,
     order: query.sort === name && query.order !== 'lowest' ? 'lowest' : 'highest',
-    currency: query.currency || (query.in ? '' : currency),
+    ...(!query.currency && !query.in && { currency, for_ranking: 'true' }),
   }),
 });
 
-/** @param {Params} query */
-const rankingNotice = ({ sort, order, currency, in: target }) => sort && notice('info',
+/**
+ * @param {Params} query
+ * @param {Params} params
+ */
+const rankingNotice = ({ sort, order, currency, in: target }, { for_ranking: choseCurrency }) => sort && notice('info',
   `Ranked by ${label(sort)} in ${target || currency}, ${order === 'lowest' ? 'lowest' : 'highest'} first. ` +
   `The table and the downloads have the top ${TOP} of all rows.`,
-  button('Show all rows', () => showAgain(UNRANKED), 'small'));
+  button('Show all rows', () => showAgain({ ...UNRANKED, ...(choseCurrency && { currency: '' }) }), 'small'));
 
 /**
  * @param {Definition} report
  * @param {Params} query
  */
 function results({ name, bars, totals, sums = [], limit = 400 }, query) {
-  const path = `/reports/${name}`;
+  const read = async (/** @type {Query} */ asked) => roundConverted(await get(`/reports/${name}`, asked));
   if (name === 'statement' && !query.player) {
     return div('card', empty('Enter a player’s ID', 'The statement lists that player’s entries.', 'player'));
   }
-  return paged((after) => get(path, query.sort ? query : { ...query, after, limit }), (page, partial) => {
+  return paged((after) => read(query.sort ? query : { ...query, after, limit }), (page, partial) => {
     if (page.rows.length === 0) {
       return div('card', empty('Nothing in this period', 'Try other dates or filters.', 'report'));
     }
     return [
-      totals && div('card', load(() => get(path, { ...query, ...UNRANKED, top: '', group_by: 'currency', limit }),
+      totals && div('card', load(() => read({ ...query, ...UNRANKED, top: '', group_by: 'currency', limit }),
         ({ rows }) => reportTotals(rows, totals, sums))),
       bars && reportChart(page, bars, partial, Boolean(query.sort)),
       card('Figures', reportTable(page, query.tz, rankingOf(query, page.rows[0].currency)), name === 'statement' &&
@@ -173,7 +177,7 @@ export function reportsPage(params) {
     if (!ranking) remember(UNRANKED);
     ranking = undefined;
     if (report.name === 'trial-balance') query.from = '';
-    return [segmentNotice(query), rankingNotice(query), results(report, query)];
+    return [segmentNotice(query), rankingNotice(query, params), results(report, query)];
   }
 
   function downloadQuery() {

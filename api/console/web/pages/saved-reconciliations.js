@@ -5,14 +5,14 @@ import { download, get, path } from '../lib/api.js';
 import { div, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
 import { formatCount } from '../lib/text.js';
-import { formatTime, knownZone } from '../lib/time.js';
+import { knownZone, zone } from '../lib/time.js';
 import { staffButton } from '../ui/access.js';
 import { labelled, switcher } from '../ui/form.js';
 import { icon } from '../ui/icons.js';
 import { idLink, personLink } from '../ui/links.js';
 import { load, paged } from '../ui/load.js';
 import { table } from '../ui/table.js';
-import { badge, button, card, clipped, facts, fold, muted, pageHeader, time } from '../ui/widgets.js';
+import { badge, button, card, clipped, facts, fold, muted, pageHeader, zonedTime } from '../ui/widgets.js';
 import { PAGE_ROWS, differenceTable, kindSwitcher, reconciliationResult } from './differences.js';
 
 const STATUSES = ['open', 'resolved', 'agrees', 'incomplete'];
@@ -20,7 +20,7 @@ const STATUSES = ['open', 'resolved', 'agrees', 'incomplete'];
 export const backLink = () => h('a', { href: href('reconciliation') }, 'Reconciliation');
 
 /** @param {Reconciliation} saved */
-const zoneOf = (saved) => knownZone(saved.options?.tz);
+const zoneOf = (saved) => knownZone(saved.options?.tz ?? zone());
 
 /** @param {Reconciliation[]} rows */
 const savedTable = (rows) =>
@@ -28,14 +28,11 @@ const savedTable = (rows) =>
     { title: 'Name', cell: (r) => idLink('reconciliation', r.id) },
     { title: 'Status', cell: (r) => badge(r.status ?? '') },
     { title: 'Issued by', cell: (r) => clipped(r.provider ?? r.gateway) },
-    {
-      title: 'Period from',
-      cell: (r) => r.period_start && formatTime(r.period_start, zoneOf(r)).slice(0, 10),
-    },
+    { title: 'Period from', cell: (r) => zonedTime(r.period_start, zoneOf(r)), class: 'wrap' },
     { title: 'Open', cell: (r) => formatCount(r.open ?? 0), class: 'num' },
     { title: 'Resolved', cell: (r) => formatCount(r.resolved ?? 0), class: 'num' },
     { title: 'Saved by', cell: (r) => personLink(r.saved_by), class: 'wide' },
-    { title: 'Saved', cell: (r) => time(r.saved_at), class: 'num wide' },
+    { title: 'Saved', cell: (r) => zonedTime(r.saved_at), class: 'wrap wide' },
   ], h('p', 'note', 'None.'));
 
 /** @param {Params} params */
@@ -89,7 +86,7 @@ export function savedPage(params) {
       saved.differences.length > 0 && differencesCard(saved, params)),
     card('Source', facts([
       ['Saved by', personLink(saved.saved_by)],
-      ['Saved', time(saved.saved_at)],
+      ['Saved', zonedTime(saved.saved_at)],
       ['SHA-256 of the file', fold('Show', h('code', {}, saved.file_sha256))],
       ['Options', Object.entries(saved.options).map((pair) => pair.join('=')).join(', ')],
     ])),

@@ -1,21 +1,18 @@
 // The form in which staff describe a statement: its issuer, period and format, and its columns on a preview.
 /** @import {Job} from '../lib/statement-job.js' */
 /** @import {Params, Preview} from '../lib/types.js' */
-import { ApiError, request } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
-import { pageSignal, refresh } from '../lib/router.js';
-import { ignoredColumns, isReadable, queryOf, recallLayout } from '../lib/statement-job.js';
+import { refresh } from '../lib/router.js';
+import { ignoredColumns, isReadable, readPreview, recallLayout } from '../lib/statement-job.js';
 import { inScreenWords, offeredHeaderLine, titleOf } from '../lib/statement-words.js';
 import { formatBytes, label, messageOf } from '../lib/text.js';
-import { zones } from '../lib/time.js';
+import { zone, zones } from '../lib/time.js';
 import { dateInput, field, form, input, labelled, select, valuesOf } from '../ui/form.js';
-import { load } from '../ui/load.js';
+import { load, skeleton } from '../ui/load.js';
 import { table } from '../ui/table.js';
 import { DECIMAL_MARKS, ENCODINGS } from '../ui/upload.js';
 import { button, card, clipped, muted, notice, pageHeader } from '../ui/widgets.js';
 import { backLink } from './saved-reconciliations.js';
-
-const PREVIEW_BYTES = 2 ** 19;
 
 /** @type {Record<string, string[]>} The fields of each kind of statement. */
 const FIELDS = {
@@ -51,7 +48,6 @@ function formatOptions(settings) {
 }
 
 /**
- * Without a zone, the server takes the days of the file's own times, as it does for florinctl.
  * @param {Params} settings
  * @param {string[][]} issuers
  */
@@ -60,7 +56,7 @@ const statementFields = (settings, issuers) => div('fields',
   field('Compare by', select('by', [['', 'Automatic'], ...labelled(Object.keys(FIELDS))], settings.by)),
   field('From', dateInput('from', settings.from), 'Default: the file’s first day.'),
   field('To', dateInput('to', settings.to), 'Default: the file’s last day.'),
-  field(titleOf('tz'), select('tz', [['', 'Automatic'], ...zones()], settings.tz), 'Default: the file’s, or UTC.'));
+  field(titleOf('tz'), select('tz', [['', 'Automatic'], ...zones()], settings.tz), `Default: the file’s, or ${zone()}.`));
 
 /**
  * The columns that are not compared: those that await a decision, and those that are ignored.
@@ -106,7 +102,9 @@ function otherColumns(job, { columns, rows, by, mapping, unread_columns: preview
  */
 function columnChoices(job, preview, setIgnored) {
   const { columns, rows, by, mapping: found, error } = preview;
-  const choices = FIELDS[by].map((name) => {
+  // A field of the other kind stays in view while it is mapped, because it may be why the file is refused.
+  const mapped = Object.entries(job.columns).filter(([, column]) => column !== '-').map(([name]) => name.replace(/_column$/, ''));
+  const choices = [...new Set([...FIELDS[by], ...mapped])].map((name) => {
     const parameter = `${name}_column`;
     const control =
       select('', [['-', 'Not in the file'], ...columns], found[name] || job.columns[parameter]);
@@ -130,15 +128,15 @@ function columnChoices(job, preview, setIgnored) {
 }
 
 /**
- * Takes the issuer from the file's name, if that names exactly one.
+ * Takes the issuer from the file's name, if that names exactly one, and fills in the issuer's layout.
  * @param {Job} job
  * @param {string[][]} issuers
  */
-function suggestIssuer(job, issuers) {
+export async function suggestIssuer(job, issuers) {
   const named = issuers.filter(([value]) => job.file.name.includes(value.split('/')[1]));
   if (job.settings.issuer !== undefined || named.length !== 1) return;
   job.settings.issuer = named[0][0];
-  recallLayout(job);
+  await recallLayout(job);
 }
 
 /**
@@ -147,10 +145,11 @@ function suggestIssuer(job, issuers) {
  * @param {{reconcile: () => Promise<void>, askAgain: () => void}} steps `askAgain`: the file has changed on disk.
  */
 export function statementSetup(job, issuers, { reconcile, askAgain }) {
-  suggestIssuer(job, issuers);
   const [columns, problem] = [div('slot'), div('slot')];
   const submit = h('button', 'primary', 'Reconcile');
   const options = formatOptions(job.settings);
+  /** @type {Promise<unknown> | undefined} The latest read of the file, which may still change the job. */
+  let previewed;
 
   /** @param {string} message Shows the format option that it names. A missing column is mapped below instead. */
   function reveal(message) {
@@ -164,7 +163,6 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
    */
   function setOption(name, value) {
     /** @type {HTMLInputElement} */ (page.elements.namedItem(name)).value = value;
-    fill(problem);
     update();
   }
 
@@ -175,22 +173,16 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
       line && button(`Skip all above line ${line}`, () => setOption('header_line', line), 'small')));
   }
 
-  /** @returns {Promise<Preview | string>} Or why the file has no preview. */
-  async function readPreview() {
-    const body = job.file.slice(0, PREVIEW_BYTES);
-    try {
-      return await request({ method: 'POST', path: '/reconciliations/preview', query: queryOf(job), body, signal: pageSignal() });
-    } catch (error) {
-      if (!await isReadable(job.file)) askAgain();
-      if (error instanceof ApiError && error.status === 400) return error.message;
-      throw error;
-    }
+  /** @param {unknown} error */
+  async function failed(error) {
+    if (!await isReadable(job.file)) askAgain();
+    return Promise.reject(error);
   }
 
   function preview() {
     const focused = document.activeElement?.getAttribute('data-field');
     job.settings = valuesOf(page);
-    fill(columns, load(readPreview, (found) => {
+    fill(columns, load(() => (previewed = readPreview(job)).catch(failed), (found) => {
       reveal(typeof found === 'string' ? found : found.error ?? '');
       if (typeof found === 'string') return refusal(found);
       queueMicrotask(() => [...columns.querySelectorAll('select')]
@@ -199,13 +191,17 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
     }));
   }
 
-  function update() {
+  async function update() {
     const { issuer } = job.settings;
+    fill(problem);
     job.result = undefined;
     job.settings = valuesOf(page);
     if (job.settings.issuer === issuer) return preview();
     const before = JSON.stringify(job.recalled ?? { settings: {}, columns: {} });
-    recallLayout(job);
+    page.inert = true; // what is typed meanwhile would be lost
+    fill(columns, skeleton());
+    await recallLayout(job);
+    page.inert = false;
     return JSON.stringify(job.recalled) === before ? preview() : refresh();
   }
 
@@ -214,6 +210,7 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
     submit.ariaBusy = 'true';
     fill(problem);
     try {
+      await previewed?.catch(() => {}); // the run reports the same failure
       await reconcile();
     } catch (error) {
       reveal(messageOf(error));
@@ -227,7 +224,7 @@ export function statementSetup(job, issuers, { reconcile, askAgain }) {
     pageHeader(job.file.name, { above: backLink(), actions: submit }),
     problem,
     card('Statement', div('padded stack', statementFields(job.settings, issuers), options,
-      isRecalled && muted('The columns and format options are those of this issuer’s last statement in this browser.')),
+      isRecalled && muted('The columns and format options are those of this issuer’s last such statement in this browser.')),
     muted(formatBytes(job.file.size))),
     card('Columns', columns, muted('Preview of the first rows')));
   page.addEventListener('change', update);

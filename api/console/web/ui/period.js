@@ -15,9 +15,9 @@ export const lastDay = (month) => addDays(`${addDays(`${month}-28`, 4).slice(0, 
 export const monthName = (month) =>
   new Date(month).toLocaleDateString('en-US', { timeZone: 'UTC', month: 'long', year: 'numeric' });
 
-/** This month first. */
-export function recentMonths() {
-  const months = [today().slice(0, 7)];
+/** @param {string} [last] A day of the month that comes first. */
+export function recentMonths(last = today()) {
+  const months = [last.slice(0, 7)];
   while (months.length < MONTHS) months.push(addDays(`${months.at(-1)}-01`, -1).slice(0, 7));
   return months.map((month) => [month, monthName(month)]);
 }

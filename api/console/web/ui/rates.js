@@ -1,6 +1,6 @@
 // Exchange rates, and the total of all currencies in one.
 /** @import {Params, Report, Row, Rate} from '../lib/types.js' */
-import { formatAmount } from '../lib/amount.js';
+import { formatAmount, isNationalCurrency, rounded } from '../lib/amount.js';
 import { get } from '../lib/api.js';
 import { div, fill, h } from '../lib/dom.js';
 import { href } from '../lib/router.js';
@@ -40,14 +40,18 @@ export function ratePairs(rates) {
 }
 
 /**
- * The one that this browser last chose, or else the base of the first rate.
+ * The one that this browser last chose, or else the base of the first rate. A coin such as BTC is a base only
+ * because it is worth more.
  * @param {string[]} currencies
  * @returns {Promise<string | undefined>} None if there are no rates.
  */
 export async function reportingCurrency(currencies) {
   if (currencies.length < 2) return undefined;
-  const [first] = (await get('/rates', { limit: 1 })).rates;
-  return first && (currencies.find((code) => code === localStorage.getItem(STORED)) ?? first.base);
+  /** @type {{rates: Rate[]}} */
+  const { rates } = await get('/rates', { limit: 1000 });
+  if (rates.length === 0) return undefined;
+  const codes = [...rates.map(({ base }) => base), ...rates.map(({ currency }) => currency)];
+  return currencies.find((code) => code === localStorage.getItem(STORED)) ?? codes.find(isNationalCurrency) ?? codes[0];
 }
 
 /**
@@ -101,7 +105,7 @@ export function totalCard(title, currencies, query) {
     const figures = div('slot');
     const control = select('', currencies, code, { 'aria-label': 'Total in' });
     const draw = () => fill(figures, load(() => readTotal({ ...query, in: control.value }), (total) => [
-      stats(total.figures.map(([name, amount]) => [name, money(amount, control.value)])),
+      stats(total.figures.map(([name, amount]) => [name, money(rounded(amount, control.value), control.value)])),
       rateSummary(total.rates, query),
       h('p', 'note', 'Each day’s movements count at that day’s rate, and the liability at the last ' +
         'day’s. The exchange difference is what the rates have added to the liability.'),

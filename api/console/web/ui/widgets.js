@@ -5,7 +5,7 @@ import { formatAmount, formatIn, isZero } from '../lib/amount.js';
 import { div, h, isBlank } from '../lib/dom.js';
 import { pageSignal } from '../lib/router.js';
 import { label, messageOf } from '../lib/text.js';
-import { formatTime } from '../lib/time.js';
+import { formatTime, zone } from '../lib/time.js';
 import { icon } from './icons.js';
 
 /** @typedef {'good' | 'warn' | 'bad' | 'info' | 'plain'} Tone */
@@ -37,6 +37,13 @@ export const clipped = (text) => text && h('bdi', { class: 'clip', title: text }
 
 /** @param {string | null | undefined} at */
 export const time = (at) => at && h('time', { datetime: at, title: at }, formatTime(at));
+
+/**
+ * For pages on which a file's times may be in another zone.
+ * @param {string | null | undefined} at
+ * @param {string} [tz]
+ */
+export const zonedTime = (at, tz = zone()) => at && h('time', { datetime: at, title: at }, formatTime(at, tz), ' ', h('small', 'muted', tz));
 
 /**
  * @param {string} amount
