@@ -26,12 +26,17 @@ static inline bool win_settles(const struct record *win)
     return win->bet.len > 0 || win->win_kind == WIN_PLAIN || win->win_kind == WIN_FREESPIN;
 }
 
-/* Whether the record is a win that pays, and that only its round links to a stake. A prize has no
- * stake. */
-static inline bool win_is_unnamed(const struct record *r)
+/* Whether the record is a win or loss that only its round links to a stake. A prize has no stake.
+ */
+static inline bool result_is_unnamed(const struct record *r)
 {
     return r->type == COMMAND_WIN && r->bet.len == 0 && r->round.len > 0 &&
-           r->win_kind != WIN_PROMO && r->amount_minor > 0;
+           r->win_kind != WIN_PROMO;
+}
+
+static inline bool win_is_unnamed(const struct record *r)
+{
+    return result_is_unnamed(r) && r->amount_minor > 0;
 }
 
 /* Whether a win for a whole round was held for a voided stake, which need not be that of the bet

@@ -177,8 +177,8 @@ static void take_casinos_version(struct night *x)
 /* The three exceptions below are rules of docs/reference/money-laws.md#voids and of
  * docs/operating/upgrading.md. Each lets a void stand although the provider has gone on. */
 
-/* Whether an earlier play's new win, which names no bet, has come between the voided entry and a
- * further bet of its play. That bet then begins another play. */
+/* Whether an earlier play's new win, which names no bet, has come between a voided adjustment and a
+ * further bet of its play. To Florin, that play has then finished. */
 static bool is_cut_off(const struct provider *p, const struct booking *voided)
 {
     bool has_win = false, is_cut = false;
@@ -187,7 +187,7 @@ static bool is_cut_off(const struct provider *p, const struct booking *voided)
         has_win |= b->type == COMMAND_WIN && b->play < voided->play;
         is_cut |= has_win && b->type == COMMAND_BET && b->play == voided->play;
     }
-    return is_cut && !p->dialect.names_bets;
+    return is_cut && !p->dialect.names_bets && voided->type == COMMAND_ADJUST;
 }
 
 /* Exception: in a reused round, an entry reaches a finished play only by naming the voided entry's

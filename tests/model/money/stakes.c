@@ -255,6 +255,35 @@ static bool play_has_paid(struct model *m, const struct record *bet)
     return false;
 }
 
+static bool is_unnamed_result(const struct record *r)
+{
+    return r->type == COMMAND_WIN && r->bet.len == 0 && r->round.len > 0 &&
+           r->win_kind != WIN_PROMO;
+}
+
+/* Level 11: whether the provider has rolled an earlier result back before the bet's first one. */
+static bool has_unclear_result(struct model *m, const struct record *bet)
+{
+    bool is_reopened = false;
+
+    for (const struct record *r = m->records; r < m->records + m->seq; r++) {
+        if (r->verdict != VERDICT_APPLIED || !is_in_round(r, bet->principal, bet->round) ||
+            !slice_equal(r->player, bet->player)) {
+            continue;
+        }
+        if (r > bet && is_unnamed_result(r) && (model_stands(m, r) || model_is_voided(m, r))) {
+            return is_reopened;
+        }
+        if (r->type == COMMAND_ROLLBACK && r->actor.len == 0) {
+            const uint64_t subject = m->notes[r->seq - 1].subject_seq;
+
+            is_reopened |=
+                subject != 0 && subject < bet->seq && is_unnamed_result(&m->records[subject - 1]);
+        }
+    }
+    return false;
+}
+
 bool model_has_won(struct model *m, const struct record *bet)
 {
     for (const struct record *r = newest_of(m, bet->player); r != NULL; r = older_than(m, r)) {
@@ -266,7 +295,8 @@ bool model_has_won(struct model *m, const struct record *bet)
     if (!model_is_stake_beside(bet, bet)) {
         return false;
     }
-    return m->level_11 ? play_has_paid(m, bet) : model_stakes_of_play(m, bet).has_paid;
+    return m->level_11 ? play_has_paid(m, bet) || has_unclear_result(m, bet)
+                       : model_stakes_of_play(m, bet).has_paid;
 }
 
 /* ---- What reports list ---- */
