@@ -76,6 +76,21 @@ test("an approver sees what has been paid since, and the job's entries name both
   assert.deepEqual([entry.provider, entry.approver, entry.metadata], [ann.principal, bob.principal, { bulk_job: job.id }]);
 });
 
+test('a request whose rows were dropped can be read, and is approved once its command is repeated', async () => {
+  const [player, ann, bob] = [await newPlayer(), await hire(cluster, '50'), await hire(cluster, '50')];
+  const job = paying([{ player, amount: '60.50' }]);
+  const approval = await ann.ask('bulk-jobs', job);
+  await Promise.all(Array.from({ length: 20 }, async () => {
+    for (let n = 0; n < 100; n++) await ok('platform', 'bulk-jobs', paying([{ player: unique('nobody'), amount: '0.50' }]));
+  }));
+  const { status, preview } = await cluster.ok(bob.credential, 'GET', `/v1/approvals/${approval}`);
+  assert.deepEqual([status, preview], ['pending', undefined]);
+  assert.equal((await bob.post(`approvals/${approval}/approve`, { reason, dry_run: true })).body.code, 'stale');
+  assert.equal(await ann.ask('bulk-jobs', job), approval);
+  await bob.approve(approval);
+  assert.deepEqual([await run(cluster, bob.credential, job.id), await cash(player)], ['finished', 160.5]);
+});
+
 test('a row with a notice is skipped, unless the job includes that notice', async (t) => {
   const [frozen, twice, byHand, stopped] = [await newPlayer(), await newPlayer(), await newPlayer(), await newPlayer()];
   await cluster.ok('platform', 'PATCH', `/v1/players/${frozen}`, { frozen: true, reason });
