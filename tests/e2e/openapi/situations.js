@@ -92,7 +92,7 @@ export const SITUATIONS = {
     from: ({ to }) => ({ to }),
     needs: { '.*': { operation: 'correction', file: JOB_FILE }, 'file.*': JOB_FILE, select: ofWins('lock'), terms: { operation: 'bonus' } },
   },
-  stopBulkJob: { given: [job] }, resumeBulkJob: { given: [job] },
+  runBulkJob: { given: [job] }, stopBulkJob: { given: [job] }, resumeBulkJob: { given: [job] },
   approveOperation: waiting, rejectOperation: waiting,
   setRates: { samples: { base: 'USD', date: '2024-01-02', rate: '0.9' } },
   resolveDifferences: {
