@@ -177,17 +177,20 @@ static void take_casinos_version(struct night *x)
 /* The three exceptions below are rules of docs/reference/money-laws.md#voids and of
  * docs/operating/upgrading.md. Each lets a void stand although the provider has gone on. */
 
-/* Whether an earlier play's new win, which names no bet, has come between a voided adjustment and a
- * further bet of its play. To Florin, that play has then finished. */
-static bool is_cut_off(const struct provider *p, const struct booking *voided)
+/* Whether an earlier play's new win, which names no bet, has come between the voided entry and a
+ * further bet of its play. To Florin, that play has then finished. Level 11 refuses such a void of
+ * a stake. */
+static bool is_cut_off(const struct night *x, const struct booking *voided)
 {
+    const struct provider *p = &x->provider;
     bool has_win = false, is_cut = false;
 
     for (const struct booking *b = voided; b < p->bookings + p->n_bookings; b++) {
         has_win |= b->type == COMMAND_WIN && b->play < voided->play;
         is_cut |= has_win && b->type == COMMAND_BET && b->play == voided->play;
     }
-    return is_cut && !p->dialect.names_bets && voided->type == COMMAND_ADJUST;
+    return is_cut && !p->dialect.names_bets &&
+           (voided->type == COMMAND_ADJUST || x->is_old[voided->play]);
 }
 
 /* Exception: in a reused round, an entry reaches a finished play only by naming the voided entry's
@@ -199,8 +202,8 @@ static bool can_reach(const struct night *x, const struct booking *b, const stru
     if (!p->reuses_rounds || p->n_plays == 1) {
         return true;
     }
-    if (is_cut_off(p, voided) || !x->is_finished[voided->play]) {
-        return !is_cut_off(p, voided);
+    if (is_cut_off(x, voided) || !x->is_finished[voided->play]) {
+        return !is_cut_off(x, voided);
     }
     return p->dialect.names_bets ? b->bet == voided->bet
                                  : voided->type == COMMAND_BET && !x->is_old[voided->play];

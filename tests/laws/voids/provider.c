@@ -139,11 +139,12 @@ static struct text line_of(const struct request *r)
 
 /* A request that takes a stake, or charges more than it pays, has not taken place if the wallet
  * rejects it, and nor has a rollback that must return a fee. Any other has, whatever the wallet
- * answers: a win with a fee too. */
+ * answers: a win with a fee too, except at level 10, which refuses some of those. */
 static bool send(struct request *r)
 {
     struct provider *p = r->provider;
-    const bool takes = r->has_bet || r->units < 0;
+    const bool takes =
+        r->has_bet || r->units < 0 || (r->has_adjustment && p->trial->run.level < FEATURE_LEVEL_11);
     const bool has_taken_place = deliver(p->trial, line_of(r)) ||
                                  (!takes && last_verdict(p->trial) != VERDICT_NOT_REVERSIBLE);
 
