@@ -211,6 +211,27 @@ test('small pages add up to the whole list, for each kind of cursor', async () =
   await assert.rejects(operator.get('/v1/audit', csv), /use download/);
 });
 
+test('the pages of the ledger notice that its history has changed', async (t) => {
+  const [first] = (await client('operator').get('/v1/ledger', { query: { limit: 1 } })).entries;
+  const lost = { entries: [{ ...first, hash: 'ab'.repeat(32) }], next: 2 };
+  const forward = async ({ url, headers: { authorization } }, response) => {
+    const answer = await fetch(urls[0] + url, { headers: { authorization } });
+    response.writeHead(answer.status, { 'Content-Type': 'application/json' }).end(await answer.text());
+  };
+  const beforeRestore = (_, response) => response.writeHead(200, { 'Content-Type': 'application/json' }).end(JSON.stringify(lost));
+  const operator = client('operator', { endpoints: await serve(t, inTurn(beforeRestore, forward)) });
+  await assert.rejects(Array.fromAsync(operator.pages('/v1/ledger')), { code: 'history_changed' });
+});
+
+test('a port that fetch bans ends a call, which has sent nothing', async () => {
+  const call = client('provider', { endpoints: 'http://127.0.0.1:6000' }).post('/v1/bets', bet('b4', 'ann'));
+  await assert.rejects(call, { name: 'UnavailableError', message: /refuses this port/ });
+});
+
+test('tools can read the package.json', async () => {
+  assert.equal(await must(process.execPath, ['--input-type=commonjs', '-p', "require('florin-client/package.json').name"]), 'florin-client');
+});
+
 test('a call that gets no final response says whether it may have been applied', async (t) => {
   const hang = () => {};
   const page = (_, response) => response.end('<html>');

@@ -33,6 +33,8 @@ function actsAgain(route: string, body: unknown): boolean {
   return ['/v1/cluster/transfer', '/v1/sso/finish', '/v1/bulk-jobs/{id}/resume'].includes(route);
 }
 
+const CHAINS = ['/v1/ledger', '/v1/audit'];
+
 /** The parameter that takes a page's `next`. */
 function cursorOf(route: PagedPath, query: Values = {}): string {
   if (route === '/v1/audit') return query.from === undefined ? 'before' : 'from';
@@ -84,7 +86,10 @@ export class Florin {
       yield page as Result<P, 'get'>;
       const { next, more } = page as { next?: string | number | null; more?: boolean };
       if (next == null || more === false) return;
-      request = { ...request, query: { ...request.query, next: undefined, [cursor]: next } };
+      // With the last hash, a restore between two pages gives `history_changed`.
+      const { entries, actions } = page as Record<string, { hash?: string }[] | undefined>;
+      const hash = cursor === 'from' && CHAINS.includes(route) ? (entries ?? actions)?.at(-1)?.hash : undefined;
+      request = { ...request, query: { ...request.query, next: undefined, [cursor]: next, prev_hash: hash } };
     }
   }
 

@@ -23,7 +23,7 @@ interface Failure {
   /** The node may have applied the request. */
   unknown: boolean;
   final?: boolean;
-  /** Its certificate was rejected, which waiting does not cure. */
+  /** Its certificate was rejected, or `fetch` bans its port. Waiting cures neither. */
   untrusted?: boolean;
   retryAfterMs?: number;
 }
@@ -70,6 +70,9 @@ function lostConnection(error: Error): Failure {
   const cause = error.cause as (NodeJS.ErrnoException & Partial<AggregateError>) | undefined;
   // A name with several addresses fails with an error for each.
   const first = (cause?.errors?.[0] ?? cause) as NodeJS.ErrnoException | undefined;
+  if (first?.message === 'bad port') {
+    return { error: new Error('fetch refuses this port. Serve Florin on another one.'), unknown: false, untrusted: true };
+  }
   const untrusted = UNTRUSTED.test(first?.code ?? '');
   const unsent = untrusted || first?.syscall === 'connect' || NEVER_CONNECTED.test(first?.code ?? '');
   return { error: first?.message ? first : error, unknown: !unsent, untrusted };
