@@ -222,7 +222,7 @@ grep -qiE '^florin-request-id: [0-9a-f-]{36}' "$head" || fail "the proxy gives n
 # --- a node's own 502 --------------------------------------------------------------------------
 
 # The provider's address is node 1, which does not know the path.
-"$florinctl" provider add lost --dialect beexar --secret s --casino-id c \
+"$florinctl" provider add lost --dialect beexar --secret not-a-secret --casino-id c \
     --launch-url "http://127.0.0.1:$(florind_port 1)" >/dev/null
 for port in "$(api_port 1)" "$(node_port 1)"; do
     expect "a launch that the provider refuses" 502 "$(https 2 "$port" /v1/launches -H "$(bearer "$FLORIN_PLATFORM_KEY")" \

@@ -1,8 +1,11 @@
 /* Decides whether a new key may have its principal's name; key_owner.h has the rule. */
 #include "api/v1/staff/key_owner.h"
 
+#include <stdio.h>
+#include <strings.h>
 #include <sys/param.h>
 
+#include "api/backend/ask.h"
 #include "api/codec/time.h"
 #include "api/request/submit.h"
 #include "consensus/os/system_clock.h"
@@ -17,11 +20,19 @@ struct owner {
     uint64_t latest_expiry_ms, enabled_expiry_ms; /* of any key, and of one that is not disabled */
     bool has_working_key;                         /* an API key */
     uint64_t newest_at_ms, newest_expiry_ms;      /* of the newest such key */
+    char other_spelling[ID_MAX + 1]; /* a name of the same role that differs only in case */
 };
 
 static void note_key(struct owner *o, const struct command *c, const struct key_info *k)
 {
-    if (k->role != c->role || !slice_equal(k->principal, c->principal)) {
+    const struct slice name = k->principal;
+
+    if (k->role != c->role || name.len != c->principal.len ||
+        strncasecmp(name.base, c->principal.base, name.len) != 0) {
+        return;
+    }
+    if (!slice_equal(name, c->principal)) {
+        snprintf(o->other_spelling, sizeof o->other_spelling, "%.*s", (int)name.len, name.base);
         return;
     }
     const bool works = !k->disabled && !rights_expired(&k->rights, time_now_ms());
@@ -127,6 +138,18 @@ static int check_further(struct exchange *x, const struct owner *o, const struct
     return key != NULL ? check_rights(x, o, c, key) : 0;
 }
 
+static int check_new_name(struct exchange *x, const struct owner *o, const struct command *c)
+{
+    if (o->other_spelling[0] != '\0') {
+        return problem_set(
+            &x->problem, PROBLEM_NAME_IN_USE,
+            "%s already has a key, and this name differs only in case. Give a new "
+            "person another name. For the same person or program, use that spelling.",
+            o->other_spelling);
+    }
+    return ask_check_new_id(c->principal, &x->problem);
+}
+
 int key_owner_check(struct exchange *x, const struct command *c, const struct new_key *key,
                     struct key_owner *owner)
 {
@@ -137,7 +160,7 @@ int key_owner_check(struct exchange *x, const struct command *c, const struct ne
     if (c->role == ROLE_PROVIDER || c->role == ROLE_GATEWAY) {
         return 0;
     }
-    if (read_owner(x, c, &o) != 0) {
+    if (read_owner(x, c, &o) != 0 || (!o.has_keys && check_new_name(x, &o, c) != 0)) {
         return -1;
     }
     if (same != NULL && same->boolean) {

@@ -146,10 +146,10 @@ test('/sid exists only with its setting', async () => {
 });
 
 test('the secret may be encoded or not, and guessing is throttled', async () => {
-  const client = await Object.assign(new Evolution(cluster), { secret: 'a+b/c=' }).create();
+  const client = await Object.assign(new Evolution(cluster), { secret: 'a+b/c-0123456=' }).create();
   const w = await client.newWallet();
   await expect(client.balance(w), 'OK', 100);
-  client.sign = () => ({ path: `/p/${client.id}//balance?x=1&authToken=a+b/c=` });
+  client.sign = () => ({ path: `/p/${client.id}//balance?x=1&authToken=a+b/c-0123456=` });
   await expect(client.balance(w), 'OK', 100);
   const wrong = new Evolution(cluster, client.id);
   await expect(wrong.balance(w), 'INVALID_TOKEN_ID');

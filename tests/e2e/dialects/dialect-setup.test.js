@@ -55,13 +55,14 @@ test('a wrong set-up says what is expected', async () => {
   const privateKey = new Hub88(cluster).keys.privateKey.export({ type: 'pkcs8', format: 'pem' });
   const cases = [
     ['hub88', /expected an object/],
-    [{ name: 'stripe', secret: 's' }, /beexar, evolution, hub88, .*slotegrator/],
+    [{ name: 'stripe', secret: 'not-a-secret' }, /beexar, evolution, hub88, .*slotegrator/],
     [{ name: 'beexar' }, /secret is required/],
     [{ name: 'beexar', secret: 's\n' }, /line breaks/],
     [{ name: 'beexar', secret: 's'.repeat(257) }, /256 bytes/],
-    [{ name: 'beexar', secret: 's', deadline_ms: 1 }, /100 to 30000/],
-    [{ name: 'slotegrator', secret: 's' }, /merchant_id is required/],
-    [{ name: 'hub88', secret: 's' }, /no setting secret.*public_key/],
+    [{ name: 'beexar', secret: 's'.repeat(11) }, /at least 12 bytes/],
+    [{ name: 'beexar', secret: 'not-a-secret', deadline_ms: 1 }, /100 to 30000/],
+    [{ name: 'slotegrator', secret: 'not-a-secret' }, /merchant_id is required/],
+    [{ name: 'hub88', secret: 'not-a-secret' }, /no setting secret.*public_key/],
     [{ name: 'hub88', public_key: 'text' }, /RSA public key/],
     [{ name: 'hub88', public_key: privateKey }, /without a private key/],
   ];
@@ -81,7 +82,7 @@ test('an existing provider can get a dialect, and then keeps it and its settleme
   await cluster.ctlOk('provider', 'add', client.id);
   assert.equal((await client.update({ dialect: client.dialect })).settlement, 'once');
   assert.equal((await client.update({ profile: 'strict' })).settlement, 'once');
-  for (const body of [{ settlement: 'checked' }, { dialect: { name: 'beexar', secret: 's' } }]) {
+  for (const body of [{ settlement: 'checked' }, { dialect: { name: 'beexar', secret: 'not-a-secret' } }]) {
     assert.equal((await operator('PATCH', `/v1/providers/${client.id}`, body)).status, 400);
   }
   assert.equal((await client.balance(await client.newWallet())).status, 'OK');

@@ -121,7 +121,7 @@ test('a wrong secret gets the final error, except around a rotation', async () =
     const calls = name === 'beexar' ? [bet, win, rollback] : [bet];
     for (const [change, expected] of [
       [{ overlap_s: 0 }, true], // nothing has been replaced
-      [{ secret: 'second' }, false],
+      [{ secret: 'the-second-secret' }, false],
       [{ overlap_s: 2 * 86_400 }, true], // the previous secret works for days
       [{ overlap_s: 0 }, false],
       [{ deadline_ms: 29_000 }, false],

@@ -103,7 +103,7 @@ for (const dialect of DIALECTS) {
     assert.deepEqual(await sessionStates(home, player), []);
 
     const other = newStandIn(home, dialect);
-    const wrong = { hub88: other.settings, evolution: other.settings, qtech: other.settings }[dialect] ?? { secret: 'wrong', overlap_s: 0 };
+    const wrong = { hub88: other.settings, evolution: other.settings, qtech: other.settings }[dialect] ?? { secret: 'a-wrong-secret', overlap_s: 0 };
     await standIn.client.update({ dialect: wrong });
     const code = { hub88: 'Invalid signature', evolution: 'G.2', slotegrator: 'Unauthorized', beexar: '403', qtech: 'LOGIN_FAILED' }[dialect];
     assertProblem(await launch(launchOf(standIn, player)), 502, 'provider_error', new RegExp(`HTTP 40. \\(${code}\\)`));

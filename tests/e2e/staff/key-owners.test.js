@@ -142,3 +142,10 @@ test("a key's events are found under its owner's name", async () => {
   assert.equal((await cluster.ok('auditor', 'GET', '/v1/audit?subject=kim')).actions.length, 1);
   await cluster.ctlOk('verify');
 });
+
+test('a new name cannot differ from an earlier one only in case, or be a dot segment', async () => {
+  const add = async (principal) => (await cluster.request('operator', 'POST', '/v1/keys', { principal, role: 'platform', scopes: ['read'] })).body;
+  await cluster.ok('operator', 'PATCH', `/v1/keys/${(await add('marta')).key}`, { disabled: true });
+  assert.match((await add('Marta')).detail, /^marta already has a key, and this name differs only in case/);
+  assert.equal((await add('..')).code, 'bad_id');
+});
