@@ -119,9 +119,13 @@ test("an earlier release's inventory gets a prometheus.yml that names an Alertma
   const site = new Workstation(t, '0.9.0');
   const render = { set_fact: { planned: { text: "{{ lookup('template', 'prometheus.yml.j2') }}" } } };
   const plan = { shards: { home: { cluster_id: 'c', urls: ['https://127.0.0.1:8444'] } } };
-  for (const [given, targets] of [[{}, '["localhost:9093"]'], [{ florin_alertmanagers: 'a:1 b:2' }, '["a:1", "b:2"]']]) {
+  const entry = (scheme, targets) => `    - static_configs: [{targets: ${targets}}]\n      scheme: ${scheme}\n`;
+  for (const [given, entries] of [
+    [{}, entry('http', '["localhost:9093"]')],
+    [{ florin_alertmanagers: 'a:1 http://b:2/ https://c:3' }, entry('http', '["a:1", "b:2"]') + entry('https', '["c:3"]')],
+  ]) {
     const { text } = assertPasses(await site.collection.play(site.dir, [{ hosts: 'florin[0]', tasks: [render] }], { plan, ...given }));
-    assert.ok(text.includes(`alertmanagers:\n    - static_configs: [{targets: ${targets}}]`), text);
+    assert.ok(text.includes(`alertmanagers:\n${entries}scrape_configs:`), text);
   }
 });
 
