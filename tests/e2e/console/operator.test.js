@@ -24,7 +24,7 @@ test('an operator adds a provider, sets its policies and rotates its credentials
   const tab = await testTab(t, browser, node, 'operator');
   await tab.page.context().grantPermissions(['clipboard-read', 'clipboard-write']);
   await tab.open('providers');
-  await tab.perform('Add provider', { ID: 'acme', Dialect: 'evolution', Secret: 'first' });
+  await tab.perform('Add provider', { ID: 'acme', Dialect: 'evolution', Secret: 'the-first-secret' });
   await tab.button('Copy URL').click();
   assert.equal(await tab.page.evaluate(() => navigator.clipboard.readText()),
     `${node.url}/p/acme/`);
@@ -41,12 +41,12 @@ test('an operator adds a provider, sets its policies and rotates its credentials
     assert.equal((await read('/providers/acme')).review_settles ?? false, on);
   }
 
-  await tab.perform('Rotate credential', { Secret: 'second' });
-  await tab.prepare('Rotate credential', { Secret: 'third' });
+  await tab.perform('Rotate credential', { Secret: 'the-second-secret' });
+  await tab.prepare('Rotate credential', { Secret: 'the-third-secret' });
   await tab.see('The last rotation is not finished', tab.dialog);
   await tab.page.keyboard.press('Escape');
   await tab.perform('Revoke now');
-  for (const secret of ['first', 'second', 'second', 'second']) {
+  for (const secret of ['first', 'second', 'second', 'second'].map((nth) => `the-${nth}-secret`)) {
     const body = { userId: 'nobody', sid: 'none', currency: 'EUR', uuid: 'u' };
     await node.request(null, 'POST', `/p/acme/balance?authToken=${secret}`, body);
   }
@@ -78,12 +78,27 @@ test('an operator adds, promotes and removes a member, and transfers leadership'
   await tab.perform('Remove: node 4');
   await tab.see('3 of 3', tab.stat('Voters connected'));
   await added.exits(3);
+  await tab.open('audit');
+  await tab.main.getByLabel('Action').selectOption('Change leader');
+  await tab.see(/Change leader/, tab.main.getByRole('table'));
+  await tab.main.getByRole('row', { name: /Promote node/ }).waitFor({ state: 'detached' });
+});
+
+test('a click on the page Cluster counts, although the page reads new figures meanwhile', async (t) => {
+  const tab = await testTab(t, browser, cluster.nodes[0], 'operator');
+  await tab.open('cluster');
+  await tab.button('Add node').hover();
+  await tab.page.mouse.down();
+  await cluster.addPlayer('during-a-click', '1');
+  for (let reads = 0; reads < 3; reads++) await tab.page.waitForResponse(/\/v1\/cluster/);
+  await tab.page.mouse.up();
+  await tab.page.getByRole('dialog').waitFor();
 });
 
 test('an operator adds a provider with game-wise settlement', async (t) => {
   const tab = await testTab(t, browser, cluster.nodes[0], 'operator');
   await tab.open('providers');
-  const fields = { ID: 'tables', Dialect: 'evolution', Secret: 'secret' };
+  const fields = { ID: 'tables', Dialect: 'evolution', Secret: 'not-a-secret' };
   await tab.perform('Add provider', { ...fields, 'One credit settles a whole round': true });
   assert.equal((await read('/providers/tables')).dialect.game_wise_settlement, true);
 
@@ -97,7 +112,7 @@ test('an operator adds a provider with game-wise settlement', async (t) => {
 test('an operator adds a gateway, and is warned before disabling a provider', async (t) => {
   const tab = await testTab(t, browser, cluster.nodes[0], 'operator');
   await tab.open('providers');
-  await tab.perform('Add gateway', { ID: 'cards', Dialect: 'stripe', Secret: 'whsec_1' });
+  await tab.perform('Add gateway', { ID: 'cards', Dialect: 'stripe', Secret: 'whsec_not-a-secret' });
   await cluster.ok('operator', 'PATCH', '/v1/gateways/cards', { dialect: { livemode: false } });
   await tab.open('gateway', { id: 'cards' });
   await tab.see('Credited as real money');

@@ -53,7 +53,7 @@ for (const [level, { cluster, newPlayer, post, send, read, play, update, hold }]
     assert.equal(outcome(await post('anna', 'corrections', { ...correction(player, '49'), seen })), 'notices');
     const { actions } = await read('audit?limit=1000');
     assert.deepEqual(actions.filter(({ call, subject }) => call === 'notices_seen' && subject === player).map(({ detail }) => detail),
-      [`notices=by_hand operation=correction id=${request.id} player=${player} provider=anna`]);
+      [`notices=by_hand operation=correction amount=EUR:${request.amount} id=${request.id} player=${player}`]);
   });
 
   test(`level ${level}: a freeze is shown with its author and reason, to a key that may read them`, async () => {

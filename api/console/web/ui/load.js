@@ -70,6 +70,8 @@ export function load(read, render, everyMs = 0) {
     try {
       const data = await read();
       const version = everyMs ? JSON.stringify(data) : '';
+      // A click is lost if its button is replaced while the mouse button is down.
+      if (everyMs && shown !== null && slot.matches(':active')) return everyMs;
       if (version !== shown && !signal.aborted) swap(slot, render(data));
       shown = version;
       return everyMs;
