@@ -5,6 +5,7 @@ import { after, test } from 'node:test';
 import { outcome } from './staff/desk.js';
 import { startCluster } from './support/cluster.js';
 import { DAY_MS, moneyOf } from './support/money.js';
+import { startRelay } from './support/relay.js';
 
 const cluster = await startCluster({ nodes: 1 });
 after(() => cluster.stop());
@@ -38,6 +39,36 @@ test('a block is lifted only by someone who has seen it, and `player unblock` do
   assert.deepEqual([lifted.code, /lifted a block that had no end/.test(lifted.stderr)], [0, true]);
   const repeated = await cluster.ctl('player', 'unblock', 'bob');
   assert.deepEqual([repeated.code, /has no block/.test(repeated.stderr), (await read('players/bob')).status], [0, true, 'active']);
+});
+
+test('`player unblock` reads the player again if its own condition has failed', async (t) => {
+  const unblock = async (player, firstAttempt) => {
+    await cluster.addPlayer(player);
+    await update(player, { status: 'blocked' });
+    let attempts = 0;
+    const relay = await startRelay(cluster.nodes[0], async ({ method }, forward) => {
+      if (method !== 'PATCH' || attempts++ > 0) return forward();
+      await firstAttempt(forward);
+      return { status: 504, bytes: '{"code": "outcome_unknown"}' };
+    });
+    t.after(relay.close);
+    const { code, stderr } = await cluster.ctl('player', 'unblock', player, '--endpoints', relay.url);
+    return [code, /stale/.test(stderr), (await read(`players/${player}`)).status];
+  };
+  assert.deepEqual(await unblock('lost', (forward) => forward()), [0, false, 'active']);
+  assert.deepEqual(await unblock('changed', () => update('changed', { frozen: true })), [1, true, 'blocked']);
+});
+
+test('an error speaks of what was asked', async () => {
+  await cluster.addPlayer('dan', '5');
+  assert.match((await update('dan', { metadata: { phone: null } })).body.detail, /not null.*send "" to remove/);
+  assert.match((await update('dan', { status: 'closed' })).body.detail, /An account closes.*only without a balance/);
+  await send('platform', 'bonuses', { id: 'gift', player: 'dan', currency: 'EUR', amount: '1', wagering: 1, expires_s: 3600 });
+  await send('provider', 'bets', { id: 'b', player: 'dan', currency: 'EUR', amount: '6', round: 'r' });
+  await send('provider', 'wins', { id: 'w', player: 'dan', currency: 'EUR', amount: '6', round: 'r', bet: 'b' });
+  await send('provider', 'rounds/r/close', { id: 'c', player: 'dan' });
+  const { body } = await cluster.request('platform', 'POST', '/v1/players/dan/bonuses/gift/forfeit', { reason: 'abuse' });
+  assert.deepEqual([body.code, body.title, /Stripe/.test(body.detail)], ['invalid_state', 'The bonus has ended.', false]);
 });
 
 test('`player unblock` neither reopens an account nor ends a self-exclusion', async () => {
