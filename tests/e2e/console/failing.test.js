@@ -42,6 +42,7 @@ test("a provider's page lists the requests with a wrong API key", async (t) => {
   const tab = await testTab(t, browser, home.nodes[0], 'platform');
   await tab.open('overview');
   await tab.main.getByRole('link', { name: 'Provider demo is failing' }).click();
+  await tab.see('0 denied despite a valid key');
   await tab.see(RegExp(`127.0.0.1${key}Bad credentials20`), tab.card('Refused requests'));
   assert.ok(await tab.card('Refused requests').getByText(key).evaluate((cell) => cell.scrollWidth <= cell.clientWidth), 'the key is cut off');
 });

@@ -80,10 +80,11 @@ function errorRate(counts) {
 /**
  * @param {RequestCounts} all
  * @param {Counts} counts
+ * @param {Principal} principal Only a dialect's path shows whose request had a wrong secret.
  */
-const errorsText = ({ node, since }, { invalid, denied, throttled, failed }) =>
-  `Errors at node ${node} since ${formatTime(since)}: ${formatCount(invalid)} invalid, ${formatCount(denied)} denied, ` +
-  `${formatCount(throttled)} throttled and ${formatCount(failed)} failed.`;
+const errorsText = ({ node, since }, { invalid, denied, throttled, failed }, { dialect }) =>
+  `Errors at node ${node} since ${formatTime(since)}: ${formatCount(invalid)} invalid, ${formatCount(denied)} denied` +
+  `${dialect ? '' : ' despite a valid key'}, ${formatCount(throttled)} throttled and ${formatCount(failed)} failed.`;
 
 /**
  * @param {Principal} principal
@@ -158,7 +159,7 @@ const traffic = (principal, status) => load(readCounts, (all) => {
       ...RESULTS.map(([result, meaning]) => /** @type {[string, string, string]} */ ([label(result), resultCount(all, id, result), meaning])),
       ['Error rate', errorRate(counts) || '–', `${plural(total(counts), 'request')} to node ${all.node}`],
     ]),
-    h('p', 'note', resultsNote(all), recent?.last_booked_at && [' Last booking: ', lastBooking(recent), '.'], ' ', errorsText(all, counts)),
+    h('p', 'note', resultsNote(all), recent?.last_booked_at && [' Last booking: ', lastBooking(recent), '.'], ' ', errorsText(all, counts, principal)),
   ];
 }, 5000);
 
