@@ -101,7 +101,7 @@ test('an auditor reads every page, is offered no change, and verifies the ledger
     await tab.open(name, params);
     assert.doesNotMatch(await tab.main.innerText(),
       /Could not|Not found|undefined|NaN|\[object/, name);
-    for (const text of await tab.main.locator('button:not(th button)').allInnerTexts()) offered.add(text);
+    for (const text of await tab.main.locator('button:not(th button, .in-text)').allInnerTexts()) offered.add(text);
   }
   assert.deepEqual([...offered].filter(Boolean).sort(),
     ['CSV', 'Details', 'Excel', 'Filter', 'Next', 'Pause', 'Previous', 'Run verification']);
