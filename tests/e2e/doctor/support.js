@@ -32,14 +32,13 @@ export function finds(cluster, patterns, { args = [], usual = /^$/ } = {}) {
   }, 45_000);
 }
 
-/** A proxy for one node. `edit(path, body)` may change a JSON response, or return another status.
- * `editText` returns the text of any other response. */
-export async function startProxy(t, node, edit, editText = (text) => text) {
+/** A proxy for one node. `edit(path, body)` may change a JSON response, or return another status. */
+export async function startProxy(t, node, edit) {
   const server = createServer(async (request, response) => {
     const key = request.headers.authorization?.replace('Bearer ', '');
     const { status, headers, body, text } = await send(node.url, request.method, request.url, { key });
     response.writeHead(edit(request.url, body, request.method) ?? status, { 'florin-node': headers['florin-node'] });
-    response.end(body ? JSON.stringify(body) : editText(text));
+    response.end(body ? JSON.stringify(body) : text);
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close());
