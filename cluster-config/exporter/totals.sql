@@ -1,8 +1,11 @@
 -- The tables and views of `florinctl export --totals`. No rule of the ledger is repeated here: the
--- node says what each entry adds, and this only sums and converts. Days and weeks follow the session's TimeZone.
+-- node says what each entry adds, and this only sums and converts. Days and weeks follow the
+-- session's TimeZone.
 --
 -- An exporter runs this file again if its SQL_VERSION is above the stored one. So each statement
 -- must be safe to repeat.
+
+SET LOCAL client_min_messages = warning; -- no notice for each table that exists
 
 CREATE TABLE IF NOT EXISTS totals_version (version integer);
 
@@ -42,6 +45,14 @@ DO $$ BEGIN
     END IF;
     IF to_regclass('player_events_pkey') IS NULL THEN
         ALTER TABLE player_events ADD PRIMARY KEY (n);
+    END IF;
+END $$;
+
+-- Analysts may have put their own rates there, which rates_replace would delete.
+DO $$ BEGIN
+    IF to_regclass('rates') IS NOT NULL AND to_regprocedure('rates_replace(jsonb)') IS NULL THEN
+        RAISE 'the schema % already has a table rates; rename it, because the export needs that name',
+            current_schema();
     END IF;
 END $$;
 

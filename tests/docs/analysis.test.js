@@ -146,10 +146,17 @@ test('exchange_rate chooses as the reports do, and follows a correction', async 
   await assert.rejects(postgres.query("SELECT florin.exchange_rate('EUR', 'GBP', '2026-04-06')"), /no rate between EUR and GBP on 2026-04-06/);
 });
 
-test('an export that 2.0.0 has begun gets its keys', async () => {
+test('an export that 2.0.0 has begun gets its keys, and keeps the analysts\' own rates', async () => {
   await postgres.query(`SET search_path = florin; UPDATE totals_version SET version = 1; DROP TABLE rates CASCADE;
     ALTER TABLE totals_version DROP CONSTRAINT totals_version_pkey; ALTER TABLE player_events DROP CONSTRAINT player_events_pkey`);
-  await exportTotals();
+  await postgres.query(`CREATE TABLE florin.rates (date date, base text, currency text, rate numeric, PRIMARY KEY (date, base, currency));
+    INSERT INTO florin.rates VALUES ('2020-01-01', 'EUR', 'USD', 1.1)`);
+  assert.match((await cluster.ctl('export', '--totals', '--postgres', postgres.url)).stderr, /already has a table rates; rename it/);
+  assert.equal(await postgres.query('SELECT rate FROM florin.rates'), '1.1');
+  await postgres.query('ALTER TABLE florin.rates RENAME TO own_rates');
+  const { code, stderr } = await cluster.ctl('export', '--totals', '--postgres', postgres.url);
+  assert.equal(code, 0, stderr);
+  assert.doesNotMatch(stderr, /NOTICE/);
   assert.equal(await postgres.query(`SELECT count(*) FROM pg_class c WHERE relnamespace = 'florin'::regnamespace AND relkind = 'r'
     AND NOT EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary)`), '0');
 });
