@@ -240,11 +240,6 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
     if (worst == HEADER) {
         return refuse_joined(line, t->header.line, fault);
     }
-    char option[40] = "--header-line LINE"; /* a pasted command must not skip rows of data */
-
-    if (worst != DATA) {
-        snprintf(option, sizeof option, "--header-line %" PRIu64, t->header.line);
-    }
     fault_set(fault,
               "line %" PRIu64 " is above the header in line %" PRIu64 ", and %s; give the "
               "file one header, in its first line. To skip the %" PRIu64 " row%s above the "
@@ -252,7 +247,7 @@ int csv_check_above(struct csv_table *t, struct fault *fault)
               line, t->header.line,
               worst == DATA ? "could be data, or the header of a joined file" : "could be data",
               t->n_titles, t->n_titles == 1 ? "" : "s", t->header.line);
-    return csv_defer(t, fault, option);
+    return csv_defer(t, fault, "--header-line LINE"); /* a pasted command must skip no data */
 }
 
 int csv_check_below(const struct csv_table *t, struct fault *fault)

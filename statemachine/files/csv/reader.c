@@ -449,8 +449,8 @@ int csv_check_encoding(FILE *file, const char *encoding, const char **provisiona
         *provisional = "UTF-8";
         rc = fault_set(fault,
                        "the file is valid UTF-8, and has '%s', which %.24s would garble; leave out "
-                       "encoding (--encoding). If that is misspelled, save the file as UTF-8 with "
-                       "a byte order mark",
+                       "encoding (--encoding), or set it to UTF-8. If that word is misspelled, "
+                       "save the file as UTF-8 with a byte order mark",
                        find_utf8_word(file, found) ? found : "...", encoding);
     }
     csv_reader_close(r);

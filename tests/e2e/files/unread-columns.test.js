@@ -204,6 +204,22 @@ test('the command that ends a refusal has no secret, and asks for each mark', as
   assert.match(ended.stderr, /both named[^]*line 1 is above the header[^]*--header-line LINE\n$/);
 });
 
+test('the command that ends a refusal never skips a row', async () => {
+  const sorted = cluster.write('sorted.csv', 'anna\nplayer\nzoe\n');
+  for (const command of [['import', 'players', sorted], ['bulk', 'lock', 'sorted', '--reason', 'Review', '--file', sorted]]) {
+    assert.match((await cluster.ctl(...command)).stderr, /line 1 is above the header in line 2[^]*--header-line LINE\n$/);
+  }
+});
+
+test('whole amounts under a foreign header need no third attempt', async () => {
+  const file = (amount) => ['Nr;Spieler;Saldo;Seit', `1;anna;${amount};31.01.2026`];
+  assert.match((await run(file('3550'), ...usd)).stderr, /--map 'FIELD=Seit' --amount-scale N\n$/);
+  assert.deepEqual(await totals(file('3550'), ...usd, '--ignore', 'Nr|Seit', '--map', 'player=Spieler', '--map', 'balance=Saldo', '--amount-scale', 2), ['35.50']);
+  for (const [lines, ...flags] of [[file('35,50'), ...usd], [file('3550'), '--currency', 'JPY'], [file('3550'), ...usd, '--amount-scale', 2]]) {
+    assert.match((await run(lines, ...flags)).stderr, /--map 'FIELD=Seit'\n$/);
+  }
+});
+
 test('every reader names all its unread columns, and takes --strict', async () => {
   const names = times(200, (i) => `attribute_${i}`);
   const file = (header, row) => cluster.write('wide.csv', `${header},${names}\n${row},${names.map(() => 'x')}`);

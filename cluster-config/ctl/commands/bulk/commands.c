@@ -101,8 +101,8 @@ static int check_causes(const struct ctl *ctl, const struct input *in, const cha
     if (rc != 0 || csv_causes_count(causes) == 0) {
         return CTL_OK;
     }
-    ctl_fail(CTL_USAGE, "no job was started, for these causes. An unread column may say that a row "
-                        "must be left out");
+    ctl_fail(CTL_USAGE, "no job was started, for these causes. Before you ignore a column, check "
+                        "that it marks no row to be left out");
     snprintf(command, sizeof command, "bulk %s", name);
     causes->n_unshown = csv_causes_count(causes);
     input_suggest(ctl, causes, command, &job, 1);

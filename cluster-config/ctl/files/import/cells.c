@@ -281,7 +281,9 @@ static void note_amount(struct player_file *f, int field, nanos amount)
 int player_file_check_unit(const struct player_file *f, struct fault *fault)
 {
     const struct import_amounts *own = &f->main_amounts, *all = &f->all_amounts;
-    const uint64_t own_min = f->mapped[IMPORT_BALANCE] != NULL ? 1 : WHOLE_AMOUNTS_MIN;
+    const bool has_own_name =
+        f->mapped[IMPORT_BALANCE] == NULL && f->columns[IMPORT_BALANCE] != CSV_NO_COLUMN;
+    const uint64_t own_min = has_own_name ? WHOLE_AMOUNTS_MIN : 1;
     const bool are_whole = (own->count >= own_min && !own->has_fraction) ||
                            (all->count >= WHOLE_AMOUNTS_MIN && !all->has_fraction);
 

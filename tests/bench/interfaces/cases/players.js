@@ -64,6 +64,6 @@ export default [
   ctl('import restrictions @.csv --dry-run', { ...ONE_ROW, given: restriction, shows: '"players":1' }),
   ctl('import players @.csv', {
     note: `${IMPORT_ROWS} rows`, once: true, then: [`players/@-${IMPORT_ROWS - 1}/balances`, '"balance":"7.00000"'],
-    given: [file('@.csv', `player,currency,balance\n${Array.from({ length: IMPORT_ROWS }, (_, i) => `@-${i},EUR,7\n`).join('')}`)],
+    given: [file('@.csv', `player,currency,balance\n${Array.from({ length: IMPORT_ROWS }, (_, i) => `@-${i},EUR,7.00\n`).join('')}`)],
   }),
 ];
