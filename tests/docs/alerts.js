@@ -45,7 +45,8 @@ export function alertsPage() {
     'Alerts',
     RULES,
     'A page needs action now, and a warning can wait for working hours. Each notification has the text below in its annotations\n' +
-      '`cause`, `first_step`, `next_steps` and `see`. [Monitoring](README.md) shows how to load the rules.',
+      '`cause`, `first_step`, `next_steps` and `see`. [Monitoring](README.md) shows how to load the rules.\n\n' +
+      'For any alert about a node or a cluster, also run `florinctl cluster status`, and read the last lines of the affected node\'s log.',
     ...[...Map.groupBy(rules, ({ alert }) => alert)].sort(([a], [b]) => a.localeCompare(b, 'en')).map(section),
   );
 }

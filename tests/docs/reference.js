@@ -111,12 +111,14 @@ async function scrape() {
     await cluster.ctlOk('gateway', 'disable', 'bank');
     await cluster.ctlOk('stop', 'payouts', '--all', '--reason', 'Sample');
     await makeLosing(site);
+    const lobby = await cluster.ok('operator', 'POST', '/v1/keys', { principal: 'lobby', role: 'platform', scopes: ['players'], service: true });
     return await waitFor("the leader's metrics", async () => {
       const leader = await cluster.leader();
       await leader.request('provider', 'GET', '/v1/players/nobody/balances');
+      await leader.request(lobby.credential, 'PATCH', '/v1/players/nobody', { status: 'blocked' });
       await leader.request('auditor', 'GET', '/v1/reports/ggr'); // the node judges when it commits its reports
       const { text } = await leader.request('operator', 'GET', '/metrics');
-      const wanted = [/^florin_leader 1/m, /provider="demo"/, /principal="bank"/, /remote_shard="s2"/, /what="payouts"/, /game="book"/];
+      const wanted = [/^florin_leader 1/m, /provider="demo"/, /principal="bank"/, /remote_shard="s2"/, /what="payouts"/, /game="book"/, /bucket="/];
       return wanted.every((pattern) => pattern.test(text)) && text + published + exported;
     });
   } finally {

@@ -67,16 +67,22 @@ tests:
       - eval_time: 20m
         alertname: FlorinPrincipalRefused
         exp_alerts: []
-  # The lobby's five players are spread over two nodes. The other platform has one player on five nodes.
+  # The lobby's fifth player is refused in minute 5, and accepted by another node in minute 7. The other
+  # platform has two players, who are each refused on three nodes.
   - interval: 1m
     input_series:
-      - {series: 'florin_principal_unprotected_players{instance="n1",principal="lobby",role="platform"}', values: '2x4 3x4'}
-      - {series: 'florin_principal_unprotected_players{instance="n2",principal="lobby",role="platform"}', values: '2x9'}
-      - {series: 'florin_principal_unprotected_players{instance="n1",principal="crm",role="platform"}', values: '1x9'}
-      - {series: 'florin_principal_unprotected_players{instance="n2",principal="crm",role="platform"}', values: '1x9'}
-      - {series: 'florin_principal_unprotected_players{instance="n3",principal="crm",role="platform"}', values: '1x9'}
-      - {series: 'florin_principal_unprotected_players{instance="n4",principal="crm",role="platform"}', values: '1x9'}
-      - {series: 'florin_principal_unprotected_players{instance="n5",principal="crm",role="platform"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n1",principal="lobby",role="platform",bucket="0",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n2",principal="lobby",role="platform",bucket="1",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n1",principal="lobby",role="platform",bucket="2",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n2",principal="lobby",role="platform",bucket="3",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n1",principal="lobby",role="platform",bucket="4",result="refused"}', values: '_x5 300x4'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n2",principal="lobby",role="platform",bucket="4",result="accepted"}', values: '1x6 420x2'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n1",principal="crm",role="platform",bucket="0",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n2",principal="crm",role="platform",bucket="0",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n3",principal="crm",role="platform",bucket="0",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n1",principal="crm",role="platform",bucket="1",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n2",principal="crm",role="platform",bucket="1",result="refused"}', values: '1x9'}
+      - {series: 'florin_protection_timestamp_seconds{instance="n3",principal="crm",role="platform",bucket="1",result="refused"}', values: '1x9'}
     alert_rule_test:
       - eval_time: 4m
         alertname: FlorinProtectionRefused
@@ -88,6 +94,9 @@ tests:
             exp_annotations:
               summary: "Self-exclusions or limits that the platform lobby sends are refused."
               runbook: "docs/monitoring/alerts.md#florinprotectionrefused"
+      - eval_time: 7m
+        alertname: FlorinProtectionRefused
+        exp_alerts: []
   # From minute 30, a third of the wins of p1 are held, and all of p2 under a stop. Those of p3 always are.
   - interval: 1m
     input_series:

@@ -282,7 +282,7 @@ test('an upgrade from 1.2.0, and going back to it, raise nothing', needs('hosts'
     const delay = (Number(node) + (shard === 's2' ? 3 : 0)) / 2;
     return minute >= 2 + delay && minute < 32 + delay;
   };
-  const isNew = (series) => /^florin_(bookings_total|flow_transactions_total|principals?_(failing|streak|unprotected_players)|held_win_\w+)\{/.test(series);
+  const isNew = (series) => /^florin_(bookings_total|flow_transactions_total|principals?_(failing|streak)|protection_\w+|held_win_\w+)\{/.test(series);
   const mixed = recording.filter((series, minute) => apartOf(series) === undefined && (!isNew(series) || isUpgraded(series, minute)));
   const raised = await evaluate(mixed.input(), AT.outages + 16);
   assert.deepEqual(raised.filter(({ alertname }) => /Principal/.test(alertname)), []);

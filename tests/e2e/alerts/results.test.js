@@ -125,8 +125,36 @@ test("a platform's 400 is refused, and five players' refused exclusions are a fa
     assert.equal((await update(i, i % 2 ? { status: 'self-excluded' } : { limits: [{ kind: 'loss' }] })).status, 400);
   }
   assert.match((await findings()).map(({ text, remedy }) => `${text} ${remedy}`).join(), /platform care is failing with protection_refused.*can still bet/);
-  assert.equal((await update(1, { status: 'self_excluded' })).status, 200);
-  assert.equal((await recentOf('care')).failure, undefined);
+  assert.equal((await site.nodes[3].request(key, 'PATCH', `/v1/players/${players[1]}`, { status: 'self_excluded' })).status, 200);
+  assert.equal((await recentOf('care')).failure, undefined, 'after a success on another node');
+});
+
+test('two players who are refused on every node count as two, and /metrics names neither', async () => {
+  const key = await newKey('typists', 'platform', { scopes: ['players'], service: true });
+  const buckets = new Set();
+  for (const node of site.nodes) {
+    for (const player of ['typist-1', 'typist-2']) {
+      assert.equal((await node.request(key, 'PATCH', `/v1/players/${player}`, { limits: [{ kind: 'loss' }] })).status, 400);
+    }
+    const text = await metricsOf(node);
+    assert.doesNotMatch(text, /typist-/);
+    for (const [, bucket] of text.matchAll(/^florin_protection_timestamp_seconds\{principal="typists",.*bucket="(\d+)",result="refused"\} \d+\.\d{3}$/gm)) buckets.add(bucket);
+  }
+  assert.equal((await recentOf('typists')).failure, undefined);
+  assert.equal(buckets.size, 2);
+});
+
+test('players who try to shorten an exclusion or a block stay protected, and are no failure', async () => {
+  const key = await newKey('regrets', 'platform', { scopes: ['players'], service: true });
+  for (const [code, status] of [['self_excluded', 'self_excluded'], ['revision_required', 'blocked']]) {
+    for (let i = 0; i < 5; i++) {
+      const path = `/v1/players/${code}-${i}`;
+      await home.addPlayer(`${code}-${i}`);
+      await home.ok(key, 'PATCH', path, { status });
+      assert.equal((await first.request(key, 'PATCH', path, { status, until: '2099-01-01T00:00:00Z' })).body.code, code);
+    }
+    assert.equal((await recentOf('regrets')).failure, undefined, code);
+  }
 });
 
 for (const [cause, spoil] of [

@@ -950,7 +950,7 @@ groups:
           summary: "Transactions of many players of the {{ $labels.role }} {{ $labels.principal }} are refused or rolled back."
           cause: "For five minutes, the latest transaction of five or more players of this provider, gateway or platform has been refused or rolled back, and those players are over a quarter of one flow's players."
           first_step: "Run `florinctl doctor`, which names the cause."
-          next_steps: "`florinctl provider requests ID` or `gateway requests ID` lists the requests, with their keys and addresses. A platform has no such list, so search the logs for `access denied`. Afterwards, reconcile with the principal's statement."
+          next_steps: "`florinctl provider requests ID` or `gateway requests ID` lists the requests, with their keys and addresses. A platform has no such list, so read its own log, or search the nodes' logs for `access denied`. Afterwards, reconcile with the principal's statement."
           see: "docs/monitoring/README.md#failing docs/integrating/reconciliation.md"
           runbook: "docs/monitoring/alerts.md#florinprincipalrefused"
 
@@ -968,18 +968,20 @@ groups:
           see: "docs/monitoring/README.md#failing docs/integrating/reconciliation.md"
           runbook: "docs/monitoring/alerts.md#florinprincipalrefused"
 
-      # A player who retries is counted by each node, but by none twice.
+      # A bucket stands for a player. It counts unless any node has accepted a later request.
       - alert: FlorinProtectionRefused
         expr: |
-          sum by (deployment, role, principal) (florin_principal_unprotected_players) >= 5
-          and max by (deployment, role, principal) (florin_principal_unprotected_players) > 1
+          count by (deployment, role, principal) (
+            max by (deployment, role, principal, bucket) (florin_protection_timestamp_seconds{result="refused"})
+            unless max by (deployment, role, principal, bucket) (florin_protection_timestamp_seconds{result="refused"})
+              <= max by (deployment, role, principal, bucket) (florin_protection_timestamp_seconds{result="accepted"})) >= 5
         for: 1m
         labels: {severity: page}
         annotations:
           summary: "Self-exclusions or limits that the platform {{ $labels.principal }} sends are refused."
           cause: "In the last hour, the self-exclusions, blocks or limits of five players were refused, and were not sent again with success. Those players can still bet."
           first_step: "Find the refused `PATCH /v1/players/{player}` requests in the platform's own log, whose responses name the error. Exclude or limit those players in the console."
-          next_steps: "Then repair the platform. The alert ends an hour after the refusals, or when the platform has sent them again to the same nodes."
+          next_steps: "Then repair the platform. The alert ends an hour after the refusals, or when the platform has sent them again with success."
           see: "docs/monitoring/README.md#failing"
           runbook: "docs/monitoring/alerts.md#florinprotectionrefused"
 
