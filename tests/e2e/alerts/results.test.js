@@ -124,7 +124,7 @@ test("a platform's 400 is refused, and five players' refused exclusions are a fa
     assert.equal((await recentOf('care')).failure, undefined);
     assert.equal((await update(i, i % 2 ? { status: 'self-excluded' } : { limits: [{ kind: 'loss' }] })).status, 400);
   }
-  assert.match((await findings()).map(({ text, remedy }) => `${text} ${remedy}`).join(), /platform care is failing with protection_refused.*can still bet/);
+  assert.match((await findings()).map(({ text, remedy }) => `${text} ${remedy}`).join(), /platform care is failing with protection_refused.*can still bet.*#florinprotectionrefused/);
   assert.equal((await site.nodes[3].request(key, 'PATCH', `/v1/players/${players[1]}`, { status: 'self_excluded' })).status, 200);
   assert.equal((await recentOf('care')).failure, undefined, 'after a success on another node');
 });
