@@ -15,6 +15,8 @@
 
 /* Replaces the shard map by its next revision. The first map makes this cluster the home shard. */
 rule_fn rules_shard_update;
+/* Before that rule: whether its map is a repair's, with a new epoch but no new shard. */
+bool rules_shard_update_repairs(const struct state *s, const struct command *c);
 /* Makes an empty cluster a shard, and disables its own keys. */
 rule_fn rules_shard_join;
 /* Applies catalogue entries from another shard. */

@@ -123,6 +123,18 @@ test("an entry with a job's metadata is still a notice for that job", async () =
   assert.deepEqual(await ends(job), ['same_amount']);
 });
 
+test('a resume does not pay the waiting rows that another job has paid, whatever it includes', async () => {
+  const player = await newPlayer();
+  const job = paying([{ player, amount: '8' }], { include: ['same_amount'] });
+  await ok('platform', 'bulk-jobs', job);
+  await ok('platform', `bulk-jobs/${job.id}/stop`, { reason });
+  await nextMillisecond();
+  await complete(cluster, 'platform', { ...job, id: unique('job'), include: ['same_rows'] });
+  await nextMillisecond();
+  await ok('platform', `bulk-jobs/${job.id}/resume`, { reason });
+  assert.deepEqual([await run(cluster, 'platform', job.id), await endsOf(job.id), await cash(player)], ['finished', ['since'], 108]);
+});
+
 test('a job refuses what needs a person, and staff can still decide it singly', async () => {
   const player = await newPlayer();
   const paid = await newWin(player, '10');

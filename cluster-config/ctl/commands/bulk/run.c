@@ -89,13 +89,19 @@ static int show_job(struct ctl *ctl, const char *id, bool judges)
     ctl->patient = true;
     int rc = ctl_bulk_path(path, id, "") ? ctl_call(ctl, path, NULL, &reply) : CTL_USAGE;
     const json_t *result = json_object_get(reply.body, "result");
-    const json_int_t left = ctl_number(result, "refused") + ctl_number(result, "skipped") +
-                            ctl_number(result, "waiting");
+    const json_int_t left = ctl_number(result, "refused") + ctl_number(result, "skipped");
+    const json_int_t waiting = ctl_number(result, "waiting");
 
     ctl_print_bulk_summary(ctl, reply.body);
     rc = ctl_finish(ctl, rc, &reply);
     if (rc == CTL_OK && ctl_output_file(ctl) != NULL) {
         rc = save_rows(ctl, id, ctl_output_file(ctl));
+    }
+    if (rc == CTL_OK && judges && waiting > 0) {
+        return ctl_fail(CTL_REFUSED,
+                        "since a restore, %lld %s waiting; continue with: florinctl bulk resume %s "
+                        "--reason TEXT",
+                        (long long)waiting, waiting == 1 ? "row is" : "rows are", id);
     }
     return rc == CTL_OK && judges && left > 0
                ? ctl_fail(CTL_REFUSED,

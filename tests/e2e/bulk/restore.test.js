@@ -1,0 +1,45 @@
+// A job that runs while a shard other than the home shard is restored.
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+
+import { once, restoreInto } from '../shards/restoring.js';
+import { nextMillisecond } from '../staff/desk.js';
+import { startShards } from '../support/shards.js';
+import { complete, csvOf, fundsOf, reason, resultOf, run } from './support.js';
+
+const site = await startShards(2, { nodes: 1 });
+after(() => site.stop());
+const { home, s2 } = site.shards;
+const post = (path, body) => home.ok('platform', 'POST', `/v1/bulk-jobs${path}`, body);
+s2.write('operator.key', home.keys.operator);
+
+test('a restore of any shard stops a job, also one that began after the backup', async () => {
+  await home.ctlOk('provider', 'set', 'demo', '--max-win', 'EUR:100');
+  await site.addPlayer('lucky', 's2', '100');
+  const win = { id: 'wrong', player: 'lucky', currency: 'EUR', amount: '400' };
+  await s2.ok('provider', 'POST', '/v1/wins', win);
+  const backup = home.path('s2.backup');
+  await s2.ctlOk('backup', backup, '--shard', 's2');
+  await nextMillisecond();
+
+  // The release has shown the voided win as `already_done`, and was not charged for it.
+  const rows = { provider: 'demo', file: { csv: csvOf(Object.keys(win), [win]) } };
+  await complete(home, 'platform', { id: 'void', operation: 'void', ...rows });
+  await post('', { id: 'release', operation: 'release', reason, ...rows });
+  await restoreInto(s2, backup, ['--closed']);
+  assert.equal((await once(home, 'platform', 'POST', '/v1/bulk-jobs/release/run')).status, 503);
+  const retrying = run(home, 'platform', 'release'); // as a console does
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  assert.equal(await retrying, 'bulk_job_stopped');
+  assert.equal((await home.ok('auditor', 'GET', '/v1/bulk-jobs/release')).status, 'stopped');
+
+  const { code, stderr } = await home.ctl('--as', 'platform', 'bulk', 'run', 'void');
+  assert.equal(code, 1);
+  assert.match(stderr, /florinctl bulk resume void/);
+  for (const id of ['void', 'release']) {
+    await post(`/${id}/resume`, { reason });
+    assert.equal(await run(home, 'platform', id), 'finished');
+  }
+  assert.equal((await resultOf(home, 'release')).already_done, 1);
+  assert.deepEqual(await fundsOf(home, 'lucky'), { available: 100_00000n, held: 0n, bonus: 0n, debt: 0n });
+});
