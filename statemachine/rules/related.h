@@ -27,7 +27,8 @@ void related_close(struct related *r);
 /* Selects the records of a round (INDEX_ROUND), or those that name an id (INDEX_REFERENCE). */
 void related_seek(struct related *r, enum index_kind kind, struct slice name);
 
-/* After related_seek: skips all but the last `n` of the selected records before `seq`. */
+/* After related_seek: skips all but the last `n` of the selected records before `seq`. It reads
+ * at most `n` + 1 keys for each bit of `seq`. */
 void related_skip_to(struct related *r, uint64_t seq, unsigned n);
 
 /* Opens and seeks in one call, and lists only the records from below level 3 that have the provider

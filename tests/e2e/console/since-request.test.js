@@ -99,6 +99,19 @@ test('a win that names nothing may be the result of a bet without a round', asyn
   boss.assertNoErrors(FAILED);
 });
 
+test('a bet whose loss may be an earlier play’s is refused with a remedy that works', async () => {
+  await cluster.addPlayer('flo', '100');
+  await play('bets', 'flo', '10');
+  const { id: original } = await play('wins', 'flo', '30');
+  const { id } = await play('bets', 'flo', '50');
+  await send('provider', 'rollbacks', { id: unique('back'), player: 'flo', currency: 'EUR', original });
+  await play('wins', 'flo', '0');
+  await boss.open('transaction', { id, provider: 'demo' });
+  await boss.prepare('Void bet', { Reason });
+  await boss.see('return the stake by a correction', boss.dialog);
+  boss.assertNoErrors(FAILED);
+});
+
 test('the approver of a forfeit reads today’s funds, also if they grow during the dialog', async () => {
   await cluster.addPlayer('ed');
   await send('platform', 'bonuses', terms('ed', '20', { id: 'welcome', wagering: 100 }));

@@ -15,7 +15,8 @@ import { label, limitText } from './text.js';
 /** By code. Each replaces a title and an advice that staff could not follow. */
 const TEXTS = new Map(Object.entries({
   already_resolved: 'This has been settled already, so nothing was booked. The player’s history shows how.',
-  already_settled: 'The provider has already paid a win for this. To return the stake, void that win first, or the whole round.',
+  already_settled: 'The provider has already paid a win for this, or may have. To return the stake, void that win first, or the whole round. ' +
+    'If the provider has corrected an earlier play of this round, neither is right: read the game log, and return the stake by a correction.',
   bets_stopped: 'Staff have stopped bets on this game. The Stops page says who, and why.',
   bonus_active: 'The player already has an active bonus in this currency. Forfeit it or wait for its end.',
   bulk_job_stopped: 'Staff, a restore or the end of its seven days have stopped this job. Within those days it can be resumed. ' +
@@ -59,6 +60,8 @@ const TEXTS = new Map(Object.entries({
 
 /** @type {Record<string, string>} By code: why the version of a play cannot be taken. */
 export const VERSION_ERRORS = {
+  already_settled: 'This would return a later stake, whose win may stay with the player. ' +
+    'Read the game log, take another version, and post a correction for what then differs.',
   choice_required: 'Staff have paid a missing win in this round, which may be the same money as a held win. ' +
     'Decide that held win first, on its own page.',
   idempotency_conflict: 'Another version of this play waits for approval.',
