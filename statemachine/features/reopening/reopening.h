@@ -9,7 +9,7 @@
  *   open     normal service
  *
  * A cluster does not open while listed transactions are unresolved, unless the operator forces it
- * to. docs/operating/reopening.md has the rules in full. Return values and threads are as in
+ * to. docs/operating/reopening-cases.md has the rules. Return values and threads are as in
  * rules.h. */
 #ifndef FLORIN_FEATURE_REOPENING_H
 #define FLORIN_FEATURE_REOPENING_H

@@ -94,7 +94,7 @@ test('each cause in the manual raises the revision', async () => {
       [(player) => cards.deliver(cardPayment(`pi_${player}`, player, 100)), (player) => update(player, { frozen: true })],
     ],
   ];
-  const manual = section('integrating/retries-and-errors#what-raises-the-revision');
+  const manual = section('integrating/back-office#what-raises-the-revision');
   assert.equal(rows.length, manual.match(/^\| /gm).length - 1);
   for (const [cause, before] of rows.flat()) {
     const id = unique('player');

@@ -948,7 +948,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "Transactions of many players of the {{ $labels.role }} {{ $labels.principal }} are refused or rolled back."
-          cause: "For five minutes, the latest transaction of five or more players of this provider, gateway or platform has been refused or rolled back, and those players are over a quarter of one flow's players."
+          cause: "For five minutes, Florin has refused many requests of this provider, gateway or platform, or the provider has rolled many bets back. At least five players are affected."
           first_step: "Run `florinctl doctor`, which names the cause."
           next_steps: "`florinctl provider requests ID` or `gateway requests ID` lists the requests, with their keys and addresses. A platform has no such list, so read its own log, or search the nodes' logs for `access denied`. Afterwards, reconcile with the principal's statement."
           see: "docs/monitoring/README.md#failing docs/integrating/reconciliation.md"
