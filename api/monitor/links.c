@@ -11,7 +11,10 @@
  *
  * A probe reads the other shard's map, and so also raises the fence if that map shows that this
  * cluster was replaced (api/shard/fence.h). The metrics show this node's last complete pass, so
- * they trail a failure, and a shard has none until its first pass has ended. */
+ * they trail a failure, and a shard has none until its first pass has ended.
+ *
+ * Each probe uses a new connection. The interval is a quarter of a second times the number of
+ * shards. */
 #include "api/monitor/links.h"
 
 #include <stdio.h>

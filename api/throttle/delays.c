@@ -7,7 +7,11 @@
  *
  * The queue is not sorted by time, so a response also waits for every response that was added
  * before it. Each response is sent by one attempt that does not block, and a failure is not
- * reported. */
+ * reported.
+ *
+ * CivetWeb is left an unconnected socket under the same descriptor, and one thread later sends the
+ * response and closes the connection. CivetWeb does not expose a connection's descriptor, so
+ * api/http/last_socket.c finds it. */
 #define _GNU_SOURCE 1 /* dup3 */
 #include "api/throttle/delays.h"
 

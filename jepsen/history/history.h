@@ -1,7 +1,7 @@
 /* A history: what clients asked and were answered, and what was done to the cluster meanwhile.
  *
  * The text is Jepsen's: one EDN map a line, {:type :invoke|:ok|:fail|:info, :f, :value, :process,
- * :time (ns), :index}. docs/internals/jepsen.md has the fields of each operation. Here an
+ * :time (ns), :index}. The first comment of recorder.c has the fields of each operation. Here an
  * invocation and its end are one struct call. A process does one thing at a time; one that ended in
  * :info is gone.
  *

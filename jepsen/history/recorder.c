@@ -1,3 +1,32 @@
+/* The operations (:f) of a history, each with its request, besides :node, and its result:
+ * - bet, win, rollback, deposit, withdraw, chargeback, refund: :provider :id :player :currency
+ *   :amount; optionally :round :game :session :bet :original :gateway :kind. Result: :seq :amount
+ *   :balance :available :debt :hash :replayed :balance-now :outcome
+ * - confirm, cancel, reverse: :provider :original :amount. Result: the same
+ * - close: :provider :id :player :round. Result: the same
+ * - settle: :provider :id :player :currency :amount :round, and :bet if the settle names a bet; :id
+ *   is the id of the settle's ledger entry. Result: the same
+ * - bonus: :provider :id :player :currency :amount :wagering :expires-s :spend :max-conversion.
+ *   Result: the same
+ * - forfeit: :provider :id :player :currency :original; :id is the id of the forfeit's ledger
+ *   entry. Result: the same
+ * - void, release: :provider :id :player :currency :original; :id is the id of the ledger entry.
+ *   Result: the same
+ * - resolve: :provider :id :player :currency :original :version; :original is the seq of the held
+ *   win, and :id is the id of the ledger entry. Result: the same
+ * - atomic: :provider :id :player :currency :round :close-round :items. Result: :transactions, or
+ *   :seq :outcome :item
+ * - balance: :player :currency :stale. Result: :balance :available :applied
+ * - transaction: :provider :id. Result: as a bet, or :outcome "unknown_transaction"
+ * - ledger: :from :limit :stale. Result: :count :last :hash
+ *
+ * A call to a dialect's endpoint has :dialect true, and a Stripe reverse names its :payment. The
+ * result of such a call has only what the dialect's protocol returns. If the result has no :seq,
+ * the checker finds the ledger entry by its id. For a payment, :provider is the gateway, whether
+ * the gateway or the platform reports the payment.
+ *
+ * The process :nemesis records :test (the run's parameters), :start-X and :stop-X for each fault X
+ * (:nodes :what), :leader (:node :term) and :healed (:nodes :within-ms). */
 #include "jepsen/history/recorder.h"
 
 #include <errno.h>

@@ -3,7 +3,9 @@
  *
  * Such a payment can span shards, so its calls are in no shard's history, and the client judges it.
  * It sends each message until it is acknowledged. Its own player must then have gained exactly the
- * payment, less the refund and the dispute unless they were reversed. */
+ * payment, less the refund and the dispute unless they were reversed.
+ *
+ * Every such payment must complete within a minute of the run's end. */
 #include <stdio.h>
 #include <unistd.h>
 

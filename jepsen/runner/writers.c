@@ -1,4 +1,4 @@
-/* Sends a steady series of wins to each node. */
+/* Sends a steady ten wins a second to each node. */
 #include "jepsen/runner/writers.h"
 
 #include <stdio.h>

@@ -4,7 +4,16 @@
  *
  * The threads do not rest for bets, because a casino always takes bets. Despite their low priority,
  * they can delay a bet by tens of milliseconds: a thread may lose its core while it holds one of
- * the allocator's locks. */
+ * the allocator's locks.
+ *
+ * The follower decides once, when it begins to index into a database that it has just opened. It
+ * starts the threads if the database is empty and the ledger has 50,000 entries, or if the database
+ * lacks 1,000,000 entries, as after a restart during a rebuild. After a reset of the clock, the
+ * threads wait for the next checkpoint. A database that falls behind later gets no threads, because
+ * its node is already short of CPU or disk.
+ *
+ * The threads end after the checkpoint's last entry, or when a snapshot replaces the store. After a
+ * snapshot, a restart of the node brings them back. */
 #define _GNU_SOURCE /* pthread_setname_np */
 #include "node/reporting/feed_ahead.h"
 

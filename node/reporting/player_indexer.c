@@ -5,7 +5,10 @@
  *
  * The metadata comes from the last checkpoint if that has the action, and from the main loop
  * otherwise. It may thus be newer than the action, which is harmless, because the later action
- * writes the text again. Only applied actions that create or update a player count. */
+ * writes the text again. Only applied actions that create or update a player count.
+ *
+ * The database stores the number and hash of the last action that was indexed. If the next action
+ * belongs to another hash chain, the node rebuilds the database. */
 #include "node/reporting/player_indexer.h"
 
 #include <sys/param.h>

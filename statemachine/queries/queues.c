@@ -10,7 +10,12 @@
  *   the loop then merges them in. Until then a list scans its whole table.
  * - The loop checks a few keys at a time, and removes those of ended items (machine_tidy_queues).
  *
- * A list still reads the state for each key, so a key too many costs only time. */
+ * A list still reads the state for each key, so a key too many costs only time.
+ *
+ * A shortlist is also filled anew after a snapshot install, a reset of the ledger's clock, and an
+ * overflow at 32,768 items. After a reset of the clock, that can take a hundred times as long as
+ * after a start. A held settle that wins have replaced stays on its list, because the rollback of
+ * such a win can hold it again. */
 #include "statemachine/machine_private.h"
 #include "statemachine/state/index.h"
 #include "statemachine/state/state_dialect.h"

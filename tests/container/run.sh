@@ -5,6 +5,11 @@
 #   tests/container/run.sh bookworm|trixie
 #
 # STORE=DIRECTORY keeps the base and the image's layers there for the next run.
+#
+# The test runs the Containerfile, the shell commands of the containers' page, and a restart that
+# must keep the bet. It runs each service in a network namespace of its own, with the command, user,
+# environment, volumes, dropped capabilities, file limit and health check that the Compose file
+# gives.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 . tests/docs/manual.sh

@@ -1,3 +1,14 @@
+# `make coverage` runs the scenarios, the saved logs, the simulator's guards and four seeds, all but
+# three slow unit tests, and COVERED_E2E.
+#
+# Nodes and simulator seeds save their counters at `_exit`, and a preloaded library lets a node save
+# them before a test kills it. A process that aborts saves nothing.
+#
+# Three end-to-end files each have a test that can fail only because of coverage:
+# - `config-files.test.js` runs a node as another user, who cannot write the counters.
+# - `host-limits.test.js` allows a node only one thread, and saving the counters needs a second.
+# - `shards/growth.test.js` kills paused nodes. They are resumed to save their counters, and so
+#   serve a waiting request.
 .PHONY: coverage coverage-programs coverage-suites
 
 COVERAGE := $(BUILD)/coverage

@@ -1,6 +1,16 @@
 #!/bin/bash
 # What `make deployment-test` does, inside the namespaces of run.sh. SEED orders the steps, unless
 # STEPS names them.
+#
+# 1. Hosts of a random site lose power, and get their addresses, DNS and disks back late. Every
+#    proxy must serve bets within 30 s of the last fault, and the doctor and an alert must report a
+#    failed proxy.
+# 2. The playbooks install bare hosts despite being killed, and adopt and upgrade a cluster of the
+#    previous release under bets.
+# 3. The seed orders the steps `shard`, `site`, `renew`, `reboot`, `replace`, `switchover`,
+#    `failover`, `drill`, `restore` and `rewind`, and chooses which hosts are lost.
+# 4. A site that the previous release installed moves to this version under bets. Each variable
+#    changes in turn, and the plan must name the difference.
 set -euo pipefail
 : "${work:?}" "${SEED:?}"
 . tests/docs/manual.sh

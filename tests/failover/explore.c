@@ -7,7 +7,17 @@
  * A run keeps nothing between two surveys, so a state is only that of the hosts. In each state the
  * operator may give either command, name any hosts and fence any silent ones, any hosts may be
  * silent, and the step may succeed, fail or be late on each host. Hosts of one role are alike, so
- * states that differ only in their order count once. */
+ * states that differ only in their order count once.
+ *
+ * The layouts have up to three voters and five standbys, and only one has two shards. Hosts
+ * remember at most two recoveries. The model has no archiver. The laws are:
+ * - Two generations never both have a running majority, unless a host that `--fenced` covered has
+ *   run since.
+ * - No generation starts from data that a reached host knows to be replaced, and no old voter is
+ *   started after a commit.
+ * - Each step can succeed on the real hosts, and none arrives after a finished undo.
+ * - While two standbys of each shard live, the printed advice ends in a finished or undone
+ *   failover. It names disaster recovery only after new voters have lost their majority. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

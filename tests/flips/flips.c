@@ -1,6 +1,10 @@
 /* Flips one bit at a time in the store of a real leader, in each field in turn.
  *
- * usage: flips FLORIND N SEED JOBS */
+ * usage: flips FLORIND N SEED JOBS
+ *
+ * Each trial flips a bit in a field of the leader's LMDB pages, repeats every win, books new bets
+ * and reads the ledger. It fails at an answer that differs from the intact cluster's, at a hang, or
+ * if another node stops. */
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>

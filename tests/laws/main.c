@@ -2,7 +2,13 @@
  *
  * Runs each property with the seeds from SEED on, which take turns among its feature levels. A full
  * run also shows that the properties can fail: each law must reject the rules of an older level
- * and, with -DFLORIN_MUTANTS, its injected bugs. */
+ * and, with -DFLORIN_MUTANTS, its injected bugs.
+ *
+ * A run of all properties with at least 500 trials also fails if:
+ * - no property applied some money command, payment event or play flag;
+ * - a case that a property marks with `sometimes` never occurred;
+ * - a possible pair of features never met;
+ * - a law finds no violation at the older feature level whose rules break it. */
 #include "tests/laws/laws.h"
 
 enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */

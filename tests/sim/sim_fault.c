@@ -1,3 +1,9 @@
+/* Chooses and injects the faults of a run.
+ *
+ * In over half of the seeds, further faults strike a node in transition: the target of a leadership
+ * transfer, a new leader, a snapshot's sender or receiver, or a member that is being promoted.
+ * Sometimes a snapshot's sender is killed and stays down for 10 s, while no other fault strikes.
+ * Only such a lull shows whether commands wait for that sender. */
 #include "tests/sim/sim_fault.h"
 
 #include <errno.h>

@@ -1,3 +1,17 @@
+/* The bounds of the checks that sim_progress.h lists:
+ * - A healthy majority acknowledges a command at least every 2 s plus 20 election timeouts. That
+ *   allows for split votes, and for the pauses between handovers.
+ * - Without a new fault, the same majority goes through at most 8 terms, and at most 4 leadership
+ *   transfers go to a node with a sick disk.
+ * - A member that the majority needs waits for a snapshot from a node outside that majority for at
+ *   most 3 s plus 2 election timeouts.
+ * - A planned handover pauses commands for at most about 8 steps, where a step is a sync and a
+ *   round trip. Members trail the leader by at most about 3 steps. A handover is not timed if the
+ *   remaining majority needs a node that copies or catches up.
+ * - A node that lacks entries which were committed 9 to 11 s ago reports that it is behind.
+ *
+ * The checks do not expect a leader with slow links to be replaced. That leader must go on
+ * committing, but its answers may be late. */
 #include "tests/sim/sim_progress.h"
 
 #include <stdlib.h>

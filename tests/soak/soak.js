@@ -3,6 +3,13 @@
 //   node tests/soak/soak.js SECONDS SAMPLES.jsonl
 //
 // No node restarts, because a restart would hide a leak. gauges.js says what counts as one.
+//
+// Beside the demo's traffic, staff read, clients abandon downloads and streams, an archiver follows
+// the log, and both leaders change every 15 s. The test uses neither TLS nor snapshots. `make soak`
+// keeps the samples in build/soak.jsonl.
+//
+// The caches are small, so that the first third of the run fills them. Memory may also rise with
+// the filter of ids, and with the report database until that fills its cache.
 import assert from 'node:assert/strict';
 import { appendFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,21 @@
 // This build opens what each earlier release has stored. It needs neither those releases nor the git history.
+//
+// What a fixture has, and what this file or its neighbours do with it:
+// - killed nodes with a checkpoint, a log tail and reports, and their configuration and secrets:
+//   starts the nodes, and compares the ledger, the last audit event, reads and report totals
+// - open rounds, holds, bonuses, approvals, payments and cursors: repeats an old id, finishes that
+//   business, verifies, and raises the level
+// - a backup of each shard; some have an archive and a plan: restores, repairs, reopens and takes a
+//   bet
+// - in some, the export's tables or a publisher's position: continues the export or the publisher
+// - an archive with a note that its remote has lost a file: expects a new base backup on the remote
+// - the playbooks' inventory, secrets and restore records: plans a restore, its repeat and a drill
+//   with the workstation's tasks. Variables stand for the hosts
+// - the Helm chart's values: renders the chart, and compares the objects. It is skipped until `make
+//   kubernetes-tools` has installed Helm
+//
+// This build must give the recorded responses. The nodes run at the time of the recording, and on
+// the fixed ports of ports.js.
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync, utimesSync } from 'node:fs';
 import { basename, join } from 'node:path';

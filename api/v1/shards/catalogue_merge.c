@@ -10,7 +10,12 @@
  * A scale or role cannot be merged, because each shard has booked its ledger with its own value.
  * All rows are merged before any is written, so a merge that fails for that reason has written
  * nothing. The merge writes only to the home shard, and the caller then copies the catalogue to the
- * others. */
+ * others.
+ *
+ * A repair's epoch is at least the Unix time in seconds, so it also exceeds the epochs that were
+ * lost in a restore. The home shard pads its log to the length of the longest log, and each shard
+ * continues from its own version. The shards' logs may thus differ before the repair's epoch, and
+ * agree from there on. */
 #include "api/v1/shards/catalogue_merge.h"
 
 #include <stdlib.h>

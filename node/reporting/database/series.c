@@ -11,7 +11,11 @@
  * So players and games of the past cost such a report nothing. A change brings the row back.
  *
  * Totals have 128 bits and SQLite's integers only 64, so totals are a blob: a bitmap of the
- * non-zero measures, then their zigzag-encoded values, all as LEB128 varints. */
+ * non-zero measures, then their zigzag-encoded values, all as LEB128 varints.
+ *
+ * An era has 21 days, and a row's integer key begins with its era. A lookup searches one era after
+ * another until it finds the series' next change. The scan for a period before last month merges
+ * the range of retired series with the other. */
 #include "node/reporting/database/sql.h"
 
 typedef unsigned __int128 wide_bits;

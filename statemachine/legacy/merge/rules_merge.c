@@ -8,7 +8,25 @@
  *    cancelled, and its balances and debts corrected to zero.
  * 5. The owner covers the records that no stray has any longer (merge_cover.c), and resumes.
  *
- * Only a sealed copy can export or retire, and only an unsealed copy can take the owner's steps. */
+ * Only a sealed copy can export or retire, and only an unsealed copy can take the owner's steps.
+ *
+ * A repair by a release up to 1.2.0 freezes the stray and marks it. The mark is a placement on the
+ * stray's own shard, under a name that is derived from the player's. `QUERY_DIRECTORY` ignores a
+ * marked player, so every node goes on to ask the directory, which names the owner. If a restored
+ * directory names a stray, the repair replaces that directory entry.
+ *
+ * Two shards may then have the same transaction id. Each shard reports the *standing* of its copy,
+ * and a request means the copy with the higher standing (`statemachine/types/shard/holding.h`). The
+ * owner's copy outranks a stray's copy, and any payment outranks a payment that was retracted.
+ *
+ * If the stray's postings to a provider or gateway differ from those that the owner would have
+ * made, an *offset* books the difference. At the end, the owner also books an offset for each
+ * adopted record that no stray has any longer. The owner stores each item's digest, so a repeated
+ * merge tries only the undecided items. If only the owner has a record's twin, staff must say
+ * whether the two reports are one payment, because no amount can express that.
+ *
+ * A finished merge stores a hash of the strays' last records. The player counts as merged as long
+ * as that hash is current. */
 #include "statemachine/features/bonus/bonus.h"
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/legacy/merge/merge_private.h"

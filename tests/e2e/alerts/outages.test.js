@@ -4,7 +4,14 @@
 // tick counts as 30 s. Each outage has a party of its own, and SEED draws which of them begin together.
 // A node's own four minutes are not stretched, so a unit test has those.
 //
-// PARTS=partial,routes runs only those parts, of outages, honest, partial, routes and hosts.
+// Latencies and disks are left out of the recording, because they would measure the test's machine.
+//
+// PARTS=partial,routes runs only those parts:
+//   outages  providers, gateways and platforms that fail wholly
+//   honest   traffic that must page nobody
+//   partial  failures of the platform, of a part of a flow and of bulk jobs, and honest traffic like them
+//   routes   the outages that routes.js generates
+//   hosts    the checks of exporters, publishers, the proxy, sign-on and an upgrade
 // ROUTES=Withdrawal limits the part `routes` to the operations whose names match.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';

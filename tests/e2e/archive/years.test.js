@@ -2,6 +2,10 @@
 // Each seed draws growth, failing uploads, a moved remote, one that loses or cuts files, listings that
 // lag or are refused, kills, a wrong clock and a neighbour that fills the disk. The laws are in the
 // methods `check...`. SEEDS=1-50 runs more seeds.
+//
+// A run has 80 days on a disk of under 30 MiB, and may add a second shard. A preloaded library lets
+// each job of the archiver make one step at a time, and shifts its clock. The test needs user
+// namespaces.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { basename } from 'node:path';

@@ -2,6 +2,10 @@
 # record.sh COMMIT TREE OUTPUT
 # Builds test programs of COMMIT in the folder TREE, linked with this checkout's recorder,
 # and saves their command logs in the folder OUTPUT. A log that exists there is kept.
+#
+# The programs are the release's scenarios, laws, model and a few unit tests, with the recorder in
+# front of the state machine. A log is saved only if it reaches a new edge between two basic blocks,
+# except for the rare commands of settings.c.
 set -euo pipefail
 commit=$1 tree=$2 output=$(realpath -m "$3")
 
