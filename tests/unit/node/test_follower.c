@@ -35,7 +35,8 @@ static uint64_t ask_for(uint64_t seq, unsigned timeout_ms)
 {
     struct report_snapshot *snapshot;
     struct fault fault;
-    enum reports_result result = reports->open(reports->impl, &seq, timeout_ms, &snapshot, &fault);
+    enum reports_result result =
+        reports->open(reports->impl, &seq, timeout_ms, false, &snapshot, &fault);
 
     if (result == REPORTS_BEHIND) {
         return 0;
