@@ -10,7 +10,12 @@
  *
  * Two attempts share an entry if everything that is kept of them is equal, apart from the time, the
  * request id and the address. The entry has the request id and the address of the latest attempt
- * only. */
+ * only.
+ *
+ * Owed requests are wins, rollbacks and payments. One is denied if `disabled`, `ip_allow`,
+ * `rate_per_s` or an expired key has stopped it. Routine requests are failed reads, denied bets and
+ * a gateway's ignored events. Only the first 1,024 principals that have a request refused get a
+ * log. */
 #include "api/metrics/refusal_log.h"
 
 #include <pthread.h>

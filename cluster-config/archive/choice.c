@@ -6,7 +6,17 @@
  *
  * A result can still have warnings in r->warnings, which the caller must show. For example, an idle
  * shard writes no log entries, so its archive may end before the target's time. That end is
- * accepted with a warning, but only if another shard's archive reaches the target's time. */
+ * accepted with a warning, but only if another shard's archive reaches the target's time.
+ *
+ * A refusal lists each history's last seq. If a history's last base backup has over 4,000,000
+ * ledger entries, the list gives that backup's `seq` instead, because finding the last `seq` would
+ * take a long replay.
+ *
+ * A shard that has booked nothing since the rehearsal began shows no overlap, so its latest restore
+ * point would be the rehearsal's. Therefore, once the operator's --history has passed over a
+ * generation for one shard, `restore-plan` does not take that generation for any other shard by
+ * default. Instead it lists that other shard's histories, and asks for a `--history` for that shard
+ * too. */
 #include "cluster-config/archive/choice.h"
 
 #include <inttypes.h>

@@ -18,7 +18,14 @@
  *
  * A failover needs at least two named standbys of each shard that it moves, at feature level 4 or
  * above. An undo needs all standbys but one to be readable, as proof that no new generation has
- * committed. A refusal for one shard or archiver stops the steps of all. */
+ * committed. A refusal for one shard or archiver stops the steps of all.
+ *
+ * Who is a standby follows from the latest change of the members that any host knows, so a standby
+ * that missed a switchover can still take part. Voters are refused, except those that the
+ * unfinished failover has itself made voters. An interrupted recovery is continued or, if it does
+ * not suit the named hosts, taken back. If the lead is gone, any node that has already taken its
+ * log can take its place. A fence is no proof for an undo, because fenced hosts may have taken bets
+ * before they were cut off. The plan names each shard that is left out. */
 #include "cluster-config/site/decide.h"
 
 #include <sys/param.h>

@@ -6,7 +6,11 @@
  *
  * The newest refusals come first, by each node's own clock. There is no cursor. Each node applies
  * the limit before the replies are merged, so `attempts` can be too low if the limit has left some
- * out. */
+ * out.
+ *
+ * The node gathers its cluster's refusals over the peer connections, and those of other shards from
+ * one node of each. That needs no leader. It waits up to 1 s for another node, and about 2 s for a
+ * shard. */
 #include "api/v1/lookups/refusals.h"
 
 #include <stdlib.h>

@@ -1,4 +1,8 @@
-/* Collects the causes of a refusal; causes.h has the contract. */
+/* Collects the causes of a refusal; causes.h has the contract.
+ *
+ * The next attempt can still be refused for an invalid row, or for an ambiguous amount or date in a
+ * column that was not mapped before. For a statement, the API's preview lists the same `causes`.
+ * For a bulk job, the API and the console name one kind of cause at a time. */
 #include "statemachine/files/csv/causes.h"
 
 #include <inttypes.h>

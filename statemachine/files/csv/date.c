@@ -10,7 +10,11 @@
  * start with its year, is accepted only under CSV_YMD. A single number is judged by its digits:
  * five are a spreadsheet's serial day, eight are YYYYMMDD, ten are Unix seconds, and thirteen are
  * Unix milliseconds. A local time that occurs twice is taken as its first occurrence, and one that
- * the clocks skipped as the end of the gap. */
+ * the clocks skipped as the end of the gap.
+ *
+ * A date with a two-digit year and with spaces or a final dot, such as `28. 1. 15.`, always needs
+ * the caller's order. A range, such as `Jun-Dec 2031` or `Jun 10-12`, is refused, and so is a
+ * four-digit year of the Thai calendar, such as 2571. */
 #include "statemachine/files/csv/date.h"
 
 #include <ctype.h>

@@ -8,7 +8,13 @@
  *
  * A row is taken for a second header if it has no number, shares a name with the header, and
  * consists mostly of column names. Without any digit, one shared name in a column that is not
- * ignored is enough. Any other header is left to the caller, as an invalid row. */
+ * ignored is enough. Any other header is left to the caller, as an invalid row.
+ *
+ * A title is one cell of text that has no separator, and no number such as 9.50. In a file of
+ * players or restrictions, such a cell could be a player, and is an error. The callers also know
+ * PayPal's rows RH, FH and SH, and in a file of rates, lines without a number or date. Below the
+ * header, a statement skips a count such as `SF,12` below 12 rows, and a line of text in a column
+ * that is not compared; its result counts those in `skipped_categories`. */
 #include "statemachine/files/csv/other_headers.h"
 
 #include <inttypes.h>

@@ -10,7 +10,8 @@
  * caller. A row with more cells than the header is an error, because an unquoted separator has
  * probably moved its values into the wrong columns. A row with fewer cells is accepted, and its
  * missing cells are empty. So a file that was cut off can pass unnoticed (see csv_check_complete).
- */
+ *
+ * Excel's `sep=;` is skipped too. */
 #include "statemachine/files/csv/table.h"
 
 #include <ctype.h>

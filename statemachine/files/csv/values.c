@@ -12,7 +12,12 @@
  * that cannot, such as 31/03/2026, rules that out.
  *
  * Otherwise the value is an error that names the option. A wrong guess could change an amount a
- * thousandfold, or end a self-exclusion early. */
+ * thousandfold, or end a self-exclusion early.
+ *
+ * Amounts in some currencies rarely have a fraction, so Florin needs stronger evidence before it
+ * reads one. That applies to any currency at scale 0, and to IDR, VND, KRW, JPY, CLP, COP, PYG, ISK
+ * and HUF at any scale. In those currencies, `50.000` is read as 50 only if the file also has a
+ * value such as `1250.000` or `0.500`, whose point cannot separate thousands. */
 #include "statemachine/files/csv/causes.h"
 
 enum { FIRST = 1, SECOND = 2, BOTH = FIRST | SECOND }; /* sets of readings */

@@ -174,7 +174,7 @@ static void take_casinos_version(struct night *x)
 
 /* ---- The oracle ---- */
 
-/* The three exceptions below are rules of docs/reference/money-laws.md#voids and of
+/* The three exceptions below are rules of tests/scenarios/voids.txt and of
  * docs/operating/upgrading.md. Each lets a void stand although the provider has gone on. */
 
 /* Whether an earlier play's new win, which names no bet, has come between the voided entry and a

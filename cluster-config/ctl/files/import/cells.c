@@ -6,7 +6,15 @@
  * two decimal places.
  *
  * Currencies, providers, gateways and rule sets must exist in the cluster. Each is looked up once,
- * and the answer is cached for the other rows. */
+ * and the answer is cached for the other rows.
+ *
+ * --uuid-case lower changes only the UUID within an id, so `Bet:0B8E7C1A-...` becomes
+ * `Bet:0b8e7c1a-...`. An id without hyphens counts if it has 24 or more hexadecimal digits in a
+ * row.
+ *
+ * An import looks its first 32 UUIDs up in the other case too, and stops if the ledger has one of
+ * them. Otherwise a repeat with another option would give a player a second account and opening
+ * balance. */
 #include <ctype.h>
 #include <inttypes.h>
 #include <sys/param.h>

@@ -6,7 +6,10 @@
  * includes its whole day. A row may have a balance or a debt, but not both.
  *
  * A spreadsheet's row of totals must not become a player named "Total". Such a row is marked as a
- * total, and only its currency and sum are read. */
+ * total, and only its currency and sum are read.
+ *
+ * In `self_excluded_until`, a placeholder is an error only beside the status self_excluded, or
+ * beside a rule set with return_wait_s, where it would lock the player out. */
 #include "cluster-config/ctl/files/import/player_file.h"
 
 #include "statemachine/files/csv/headers.h"

@@ -4,7 +4,8 @@
  * lifted, so the error about an unread column warns of that. A column named `id` is not taken for
  * the player, because it may number the restrictions: row 7 would then close the account of
  * player 7.
- */
+ *
+ * A row with a valid restriction is never a total. */
 #include "cluster-config/ctl/files/import/restriction_file.h"
 
 #include <ctype.h>
