@@ -2,7 +2,10 @@
  *
  * RPC_POOL_FULL and RPC_STUCK come at once, and mean that nothing was sent. The limit of a pool is
  * soft. A principal with less than a quarter of the limit in flight may exceed the limit by half,
- * so that one busy provider cannot shut out the others. */
+ * so that one busy provider cannot shut out the others.
+ *
+ * At most 48 requests wait for shards that have served nothing for 0.25 s. If one principal already
+ * had more than that waiting for the shard, those do not count against other principals. */
 #include "api/shard/client_private.h"
 #include "consensus/os/system_clock.h"
 

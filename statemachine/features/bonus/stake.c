@@ -9,7 +9,10 @@
  *
  * A leg is a group of stakes in one round that share their wins. It keeps the sum of its stakes and
  * of their bonus parts, and share.c splits the wins in that ratio. When a stake is reversed or
- * reinstated, the later wins of its leg are therefore split again. */
+ * reinstated, the later wins of its leg are therefore split again.
+ *
+ * For the loss limit, the cash that such a new split moves counts only in the period of the
+ * stake. */
 #include <sys/param.h>
 
 #include "statemachine/features/bonus/plan.h"

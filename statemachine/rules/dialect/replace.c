@@ -9,7 +9,10 @@
  * - A refund or chargeback, such as one of the wrong payment or currency, is reversed. This event
  *   and all later events of its id are then booked as ID:gateway.
  *
- * features/approval/person.c keeps staff from using those derived ids. */
+ * features/approval/person.c keeps staff from using those derived ids.
+ *
+ * For a wrong amount, the excess is reversed, or what is missing is booked as ID:rest. If staff
+ * have already reversed their wrong entry, the event is booked as ID:gateway. */
 #include "statemachine/rules/book.h"
 #include "statemachine/rules/dialect/gateway_event.h"
 #include "statemachine/rules/dialect/wallet.h"
