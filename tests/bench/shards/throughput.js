@@ -3,6 +3,9 @@
 // Each of a shard's three nodes has the same CPU quota, and stands for a machine of its own. The
 // deployments take turns at a closed loop. Requests go to all nodes and name random players, so
 // clients know nothing about placement.
+//
+// Only one deployment runs at a time: with the default http_threads, all 21 nodes together would
+// exceed a common limit of 32,768 threads.
 import assert from 'node:assert/strict';
 import { availableParallelism } from 'node:os';
 
@@ -17,7 +20,7 @@ import { countWork, fill, PLAYERS, sum } from './site.js';
 /** @typedef {import('./main.js').Options} Options */
 
 const CONFIG = {
-  http_threads: 480, // with the default, 21 nodes exceed a common limit of 32,768 threads
+  http_threads: undefined, // the harness otherwise sets it
   queue_target: '250ms', // the default is about one pause of a throttled node
 };
 const GOALS = { 1: 1, 2: 1.7, 4: 3 }; // by number of shards
@@ -67,31 +70,37 @@ function print(runs) {
   }));
 }
 
+/** Starts a deployment, measures each load once, and stops it. @param {number} shards @param {Load[]} loads @param {Options} options */
+async function measureSite(shards, loads, options) {
+  const site = Object.assign(await startShards(shards, { config: CONFIG }), { quotas: [] });
+  let stopping;
+  const stop = () => (stopping ??= (async () => {
+    await Promise.all(site.nodes.map((node) => node.kill()));
+    for (const quota of site.quotas) quota.remove();
+    await site.stop();
+  })());
+  options.defer(stop);
+  for (const node of site.nodes) site.quotas.push(new Quota(node.process.pid));
+  site.keys = await fill(site);
+  const connections = site.nodes.length * Math.max(...loads.map((load) => load.connectionsPerNode));
+  await sendLoad(site.nodes.map(({ port }) => port), site.keys, { players: PLAYERS, connections, seconds: 1 });
+  const results = [];
+  for (const load of loads) results.push(await measure(site, load, options));
+  await stop();
+  return results;
+}
+
 /** Prints a table for each load. @param {Load[]} loads @param {Options} options */
 export async function measureThroughput(loads, options) {
   const mostQuota = Math.floor((80 * availableParallelism()) / 12);
   assert.ok(options.quota >= 5 && options.quota <= mostQuota, `QUOTA is 5 to ${mostQuota} percent of a core, so that 12 nodes fit this machine`);
-  const sites = {};
-  for (const shards of Object.keys(GOALS)) {
-    const site = Object.assign(await startShards(Number(shards), { config: CONFIG }), { quotas: [] });
-    options.defer(async () => {
-      await Promise.all(site.nodes.map((node) => node.kill()));
-      for (const quota of site.quotas) quota.remove();
-      await site.stop();
-    });
-    for (const node of site.nodes) site.quotas.push(new Quota(node.process.pid));
-    site.keys = await fill(site);
-    const connections = site.nodes.length * Math.max(...loads.map((load) => load.connectionsPerNode));
-    await sendLoad(site.nodes.map(({ port }) => port), site.keys, { players: PLAYERS, connections, seconds: 1 });
-    sites[shards] = site;
-  }
   console.log(`Each node has ${options.quota}% of a core in every ${PERIOD_US / 1000} ms. Median (min to max) of ${options.runs} runs of ${options.seconds} s.`);
-  for (const load of loads) {
-    const runs = Array.from({ length: options.runs }, () => ({}));
-    for (const run of runs) {
-      for (const shards in sites) run[shards] = await measure(sites[shards], load, options);
-    }
+  const runs = Array.from({ length: options.runs }, () => ({}));
+  for (const run of runs) {
+    for (const shards of Object.keys(GOALS)) run[shards] = await measureSite(Number(shards), loads, options);
+  }
+  for (const [i, load] of loads.entries()) {
     console.log(`\n${load.name}\n`);
-    print(runs);
+    print(runs.map((run) => Object.fromEntries(Object.entries(run).map(([shards, results]) => [shards, results[i]]))));
   }
 }
