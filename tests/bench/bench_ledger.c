@@ -1,4 +1,4 @@
-/* Grows a ledger on three nodes with the load of a casino (LOAD_ROUNDS), as fast as they accept it.
+/* Grows a ledger on three nodes with the load of a casino, as fast as they accept it.
  * Measures the rate, the CPU time by thread, the latency at saturation, `florinctl verify`, the
  * latency of bets during a backup, and the speed of that backup, its restore and a snapshot
  * transfer. The three speeds are in bytes of the backup. Prints the figures and writes
@@ -8,6 +8,8 @@
  *   BUILD  the folder with florind and florinctl
  *   load   measure only the load
  *   apart  the same, but only a fourth node without a vote has reports; its CPU time is left out
+ * A win names its bet, and comes about 8,000 entries later. With WINS=prompt, it follows its bet at
+ * once and names only the round.
  * With KEEP set, the cluster's folder is kept, and the restore is skipped. */
 #include <errno.h>
 #include <math.h>
@@ -37,6 +39,7 @@ enum { THREADS = sizeof threads / sizeof threads[0] };
 struct bench {
     struct cluster cluster;
     unsigned players;
+    enum load_work work;
     uint64_t batches; /* of each part */
     json_t *figures;
     char backup[300];
@@ -87,7 +90,7 @@ static void send_part(struct bench *b, int part)
     const struct load load = {.ports = ports,
                               .n_ports = NODES,
                               .key = c->provider_key,
-                              .work = LOAD_ROUNDS,
+                              .work = b->work,
                               .connections = CONNECTIONS,
                               .batch = BATCH,
                               .seconds = 24 * 3600,
@@ -188,6 +191,20 @@ static void measure_backup(struct bench *b)
     note(b, "backup: p99 ms", steady_end(bets, "bets during a backup").p99_ms);
 }
 
+static enum load_work choose_work(void)
+{
+    const char *wins = getenv("WINS");
+
+    if (wins == NULL || wins[0] == '\0' || strcmp(wins, "late") == 0) {
+        return LOAD_LATE_WINS;
+    }
+    if (strcmp(wins, "prompt") != 0) {
+        fprintf(stderr, "bench_ledger: WINS is late or prompt\n");
+        exit(2);
+    }
+    return LOAD_ROUNDS;
+}
+
 int main(int argc, char **argv)
 {
     static struct bench b;
@@ -203,6 +220,7 @@ int main(int argc, char **argv)
         return 2;
     }
     b.players = (unsigned)players;
+    b.work = choose_work();
     b.batches = (uint64_t)(entries - 1) / ((uint64_t)PARTS * BATCH) + 1;
     b.figures = json_object();
     snprintf(florind, sizeof florind, "%s/florind", argv[1]);

@@ -13,7 +13,7 @@ bench-compare: $(BINARIES) $(BUILD)/tests/bench/bench_http $(BUILD)/tests/bench/
 	BUILD=$(BUILD) node tests/bench/compare/pairs.js $$base/build $(or $(PAIRS),5) $(or $(SECONDS),5) $(or $(N),1000) \
 	    $(or $(LEDGER_PAIRS),3) $(or $(T),4000000)
 
-bench-ledger: $(BINARIES) $(BUILD)/tests/bench/bench_ledger ## grow a ledger at full speed, then verify, back up, restore and transfer it: N=players T=entries RUNS=n
+bench-ledger: $(BINARIES) $(BUILD)/tests/bench/bench_ledger ## grow a ledger at full speed, then verify, back up, restore and transfer it: N=players T=entries RUNS=n WINS=prompt
 	@$(if $(RUNS),BUILD=$(BUILD) node tests/bench/compare/repeat.js ledger $(RUNS),$(BUILD)/tests/bench/bench_ledger $(BUILD)) \
 	    $(or $(N),100000) $(or $(T),4000000)
 

@@ -21,6 +21,7 @@ enum { EVENTS = 256, IDLE_WAIT_NS = 10000000 };
 struct connection {
     struct transport transport;
     struct mix_client mix;
+    struct late_wins wins;
     bool busy;
     bool answered;   /* once at least, on this connection */
     uint64_t due_ns; /* what the latency counts from */
@@ -163,6 +164,8 @@ static void begin_request(struct generator *g, struct connection *c, uint64_t du
     bytes_clear(&c->in);
     if (g->load->work == LOAD_MIX) {
         mix_request(&c->mix, &g->body, &c->out);
+    } else if (g->load->work == LOAD_LATE_WINS) {
+        load_body_late_request(&g->body, &c->wins, &c->out);
     } else {
         load_body_request(&g->body, &c->out, &c->player);
     }
@@ -200,6 +203,8 @@ static void count_answer(struct generator *g, struct connection *c)
     if (status == 200 || status == 201) {
         if (g->load->work == LOAD_MIX) {
             mix_advance(&c->mix, &g->body, head);
+        } else if (g->load->work == LOAD_LATE_WINS) {
+            late_wins_advance(&c->wins);
         }
         r->requests++;
         r->done += load_body_done(&g->body, c->player, head, c->in.len);
@@ -308,6 +313,8 @@ static void close_connection(struct connection *c)
     transport_close(&c->transport);
     bytes_release(&c->in);
     bytes_release(&c->out);
+    bytes_release(&c->wins.due);
+    bytes_release(&c->wins.owed);
 }
 
 /* ---- the loop ---- */

@@ -21,6 +21,7 @@ enum {
 enum load_work {
     LOAD_BETS,
     LOAD_ROUNDS,      /* batches of rounds: a bet and a win each, with UUIDs and 200 games */
+    LOAD_LATE_WINS,   /* the same, but a win names its bet, and is in its connection's next batch */
     LOAD_MIX,         /* sessions, rounds, wins, rollbacks and retries: mix.h */
     LOAD_READS,       /* a player's balance, linearizable */
     LOAD_STALE_READS, /* ... from the node's own state */

@@ -107,44 +107,59 @@ static enum round_end draw_round_end(struct load_body *b)
     return percent < REFUSED_PERCENT + ROLLED_BACK_PERCENT ? ROUND_ROLLED_BACK : ROUND_WON;
 }
 
-/* A bet and what follows it. Both halves of each id are random. Returns the number of items. */
+struct round {
+    uint64_t player, game;
+    char ids[3][LOAD_ID_LEN]; /* of the bet, of what follows it, and of the round */
+};
+
+/* Both halves of each id are random. */
+static struct round draw_round(struct load_body *b)
+{
+    struct round round = {.player = load_body_random(b) % b->load->players};
+
+    round.game = load_body_random(b) % GAMES;
+    for (int i = 0; i < 3; i++) {
+        load_body_id(b, round.ids[i]);
+        put_hex(round.ids[i] + ID_DIGITS, load_body_random(b));
+    }
+    return round;
+}
+
+/* Ends item `i` of the round, whose type and amount are written. */
+static void json_round_item(const struct round *round, int i, bool is_rollback, struct bytes *out)
+{
+    put(out, ",\"id\":\"");
+    put_uuid(out, round->ids[i]);
+    if (is_rollback) {
+        put(out, "\",\"original\":\"");
+        put_uuid(out, round->ids[0]);
+    } else {
+        put(out, "\",\"round\":\"");
+        put_uuid(out, round->ids[2]);
+        put(out, "\",\"game\":\"game-");
+        bytes_append_decimal(out, round->game);
+    }
+    put(out, "\",\"player\":\"p");
+    bytes_append_decimal(out, round->player);
+    put(out, "\",\"currency\":\"EUR\"}");
+}
+
+/* A bet and what follows it. Returns the number of items. */
 static int json_round(struct load_body *b, struct bytes *out)
 {
-    uint64_t player = load_body_random(b) % b->load->players, game = load_body_random(b) % GAMES;
+    const struct round round = draw_round(b);
     const enum round_end end = draw_round_end(b);
-    const int n_items = end == ROUND_REFUSED ? 1 : 2;
-    char ids[3][LOAD_ID_LEN];
+    const bool is_rollback = end == ROUND_ROLLED_BACK;
 
-    for (int i = 0; i < 3; i++) {
-        load_body_id(b, ids[i]);
-        put_hex(ids[i] + ID_DIGITS, load_body_random(b));
+    put(out, "{\"type\":\"bet\",\"amount\":");
+    put(out, end == ROUND_REFUSED ? "\"100000000\"" : "\"1.00\"");
+    json_round_item(&round, 0, false, out);
+    if (end == ROUND_REFUSED) {
+        return 1;
     }
-    for (int i = 0; i < n_items; i++) {
-        const bool is_rollback = i == 1 && end == ROUND_ROLLED_BACK;
-
-        if (i == 0) {
-            put(out, "{\"type\":\"bet\",\"amount\":");
-            put(out, end == ROUND_REFUSED ? "\"100000000\"" : "\"1.00\"");
-        } else {
-            put(out,
-                is_rollback ? ",{\"type\":\"rollback\"" : ",{\"type\":\"win\",\"amount\":\"0.95\"");
-        }
-        put(out, ",\"id\":\"");
-        put_uuid(out, ids[i]);
-        if (is_rollback) {
-            put(out, "\",\"original\":\"");
-            put_uuid(out, ids[0]);
-        } else {
-            put(out, "\",\"round\":\"");
-            put_uuid(out, ids[2]);
-            put(out, "\",\"game\":\"game-");
-            bytes_append_decimal(out, game);
-        }
-        put(out, "\",\"player\":\"p");
-        bytes_append_decimal(out, player);
-        put(out, "\",\"currency\":\"EUR\"}");
-    }
-    return n_items;
+    put(out, is_rollback ? ",{\"type\":\"rollback\"" : ",{\"type\":\"win\",\"amount\":\"0.95\"");
+    json_round_item(&round, 1, is_rollback, out);
+    return 2;
 }
 
 static void pack_text(struct bytes *out, const char *text, size_t len)
@@ -335,6 +350,48 @@ void load_body_request(struct load_body *b, struct bytes *out, unsigned *player)
     const char *key = load->n_keys > 0 ? load->keys[load_body_random(b) % load->n_keys] : load->key;
 
     load_body_wrap(b, "POST", path_of(load), key, out);
+}
+
+/* Appends a bet to `bets`, and its win to `wins` unless that is NULL. */
+static void json_late_round(struct load_body *b, struct bytes *bets, struct bytes *wins)
+{
+    const struct round round = draw_round(b);
+
+    put(bets, "{\"type\":\"bet\",\"amount\":\"1.00\"");
+    json_round_item(&round, 0, false, bets);
+    put(bets, ",");
+    if (wins != NULL) {
+        put(wins, "{\"type\":\"win\",\"amount\":\"0.95\",\"bet\":\"");
+        put_uuid(wins, round.ids[0]);
+        put(wins, "\"");
+        json_round_item(&round, 1, false, wins);
+        put(wins, ",");
+    }
+}
+
+void load_body_late_request(struct load_body *b, struct late_wins *wins, struct bytes *out)
+{
+    const int n_wins = b->load->batch / 2;
+    const int n_bets = b->load->batch - (wins->due.len > 0 ? n_wins : 0);
+
+    bytes_clear(&b->body);
+    bytes_clear(&wins->owed);
+    put(&b->body, "{\"transactions\":[");
+    bytes_append(&b->body, wins->due.base, wins->due.len);
+    for (int i = 0; i < n_bets; i++) {
+        json_late_round(b, &b->body, i < n_wins ? &wins->owed : NULL);
+    }
+    b->body.len--; /* the last comma */
+    put(&b->body, "]}");
+    load_body_wrap(b, "POST", path_of(b->load), b->load->key, out);
+}
+
+void late_wins_advance(struct late_wins *wins)
+{
+    const struct bytes paid = wins->due;
+
+    wins->due = wins->owed;
+    wins->owed = paid;
 }
 
 uint64_t load_body_done(struct load_body *b, unsigned player, const char *answer, size_t len)

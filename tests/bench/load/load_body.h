@@ -29,6 +29,19 @@ void load_body_wrap(const struct load_body *b, const char *method, const char *p
 /* Replaces `out` by the next request; *player is whose it is, for the answer. */
 void load_body_request(struct load_body *b, struct bytes *out, unsigned *player);
 
+/* One connection's wins for LOAD_LATE_WINS, as JSON items that each end with a comma. All zeros at
+ * first; release both texts. */
+struct late_wins {
+    struct bytes due;  /* of bets that are booked */
+    struct bytes owed; /* of the bets in the request that is under way */
+};
+
+/* Replaces `out` by a batch of the wins that are due, filled up with new bets. A connection's first
+ * batch has only bets, and half of those are lost. */
+void load_body_late_request(struct load_body *b, struct late_wins *wins, struct bytes *out);
+/* Call this when that batch is booked. Otherwise the next batch repeats its wins. */
+void late_wins_advance(struct late_wins *wins);
+
 /* How much of it an answer (ends in NUL behind `len`) says is done: of a batch, the items that were
  * applied. */
 uint64_t load_body_done(struct load_body *b, unsigned player, const char *answer, size_t len);
