@@ -21,6 +21,9 @@ enum index_kind {
     INDEX_SCOPED_ID = 3, /* id, player: only where ids are unique per player */
     INDEX_SAMPLE = 4,    /* player: one record in 64, as entry points into the player's history */
     INDEX_ONE_CURRENCY = 5, /* player: the last record before a second currency was held */
+    /* Level 11. These and INDEX_PAYMENT are not backfilled: see index_has_level_11. */
+    INDEX_CLAIMABLE = 6,    /* the gateway of a deposit; none for staff's, and for `unallocated` */
+    INDEX_EVENT_ACTION = 7, /* player, or none: event_actions.h. By the action's number */
     /* Newest first. */
     INDEX_CURRENCY = 16,   /* player, currency: only once the player holds several */
     INDEX_WITHDRAWAL = 17, /* player; a second entry has no name, for the list of all players */
@@ -34,6 +37,7 @@ enum index_kind {
     /* Level 10, and likewise only from the first record of that level on. */
     INDEX_NOT_PLAY = 27,        /* player: the applied records for which record_is_play is false */
     INDEX_UNALLOCATED_OUT = 28, /* no name: the records that take money out of house:unallocated */
+    INDEX_PAYMENT = 29,         /* level 11; the name of a type for which type_is_payment holds */
 };
 
 enum {
@@ -53,6 +57,12 @@ struct index_key index_key(enum index_kind kind, struct slice name, struct slice
                            uint64_t position);
 /* `key` has at least INDEX_KEY_BYTES. */
 uint64_t index_position(struct slice key);
+
+/* Whether the kinds of level 11 cover the record `seq`, and the actions that follow that record. */
+static inline bool index_has_level_11(const struct state *s, uint64_t seq)
+{
+    return s->level_11_seq != 0 && seq >= s->level_11_seq;
+}
 
 /* Indexes a record of player `p`, who held `n_held_before` currencies before it. */
 void index_record(struct state *s, const struct record *r, struct id_space ids,

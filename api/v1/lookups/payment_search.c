@@ -1,8 +1,8 @@
 /* Finds a period's payments in the ledgers of all shards; payment_search.h has the contract.
  *
- * Payments have no index, so each shard's ledger is read backwards in windows, and the windows are
- * merged by time. A window always yields its oldest record, so a shard without payments still tells
- * how far back it has been read.
+ * Each shard's ledger is read backwards in windows, and the windows are merged by time. A shard
+ * extends a window by its index where it can (payment_scan.h). A window always yields its oldest
+ * record, so a shard without payments still tells how far back it has been read.
  *
  * The first page fixes the range of seqs in each shard. A restore can give those seqs to other
  * records, and a reset of the clock can move records out of the period. So the cursor carries a
@@ -235,10 +235,25 @@ static int ask_in_turn(struct payment_search *s, unsigned shard, enum ticket_kin
     return rc;
 }
 
+/* An `unallocated` record can act as one of three other types: see type_of. */
+static struct payment_scan scan_of(const struct payment_search *s, unsigned shard)
+{
+    const bool *types = s->filter->types;
+    struct payment_scan scan = {.oldest_seq = s->lanes[shard].floor + 1};
+
+    memcpy(scan.types, types, sizeof scan.types);
+    scan.types[COMMAND_UNALLOCATED] |=
+        types[COMMAND_REFUND] || types[COMMAND_CHARGEBACK] || types[COMMAND_REVERSAL];
+    return scan;
+}
+
 static int read_window(struct payment_search *s, unsigned shard)
 {
     const uint32_t n = (uint32_t)MIN(records_left(s, shard), QUERY_RECORDS_MAX);
-    const struct query q = {QUERY_LEDGER, .name = slice_of(LEDGER_PAYMENTS),
+    const struct payment_scan scan = scan_of(s, shard);
+    char text[PAYMENT_SCAN_TEXT_MAX + 1];
+    const struct query q = {QUERY_LEDGER, .id = payment_scan_format(&scan, text),
+                            .name = slice_of(LEDGER_PAYMENTS),
                             .seq = s->cursor.shards[shard].next - n + 1, .limit = n};
     struct payment_lane *lane = &s->lanes[shard];
     struct fault fault;
@@ -256,7 +271,7 @@ static int read_window(struct payment_search *s, unsigned shard)
     while ((more = answer_next_record(&a, &r, &fault)) == 1) {
         const bool match = matches(s->filter, &r);
 
-        if (match || r.seq == q.seq) {
+        if (match || lane->rows.len == 0) {
             add_row(lane, shard, &r, match);
         }
     }

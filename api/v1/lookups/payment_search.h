@@ -37,7 +37,7 @@ struct payment_search {
     struct exchange *x;
     const struct payment_filter *filter;
     struct payment_cursor cursor; /* where the list continues */
-    unsigned n_windows;           /* read so far, each of at most QUERY_RECORDS_MAX records */
+    unsigned n_windows;           /* read so far; each examines about QUERY_RECORDS_MAX records */
     struct payment_lane {
         uint64_t floor;        /* the last seq before the period */
         struct ticket *window; /* what `rows` borrow from, or NULL */

@@ -72,14 +72,21 @@ test("a player's ledger stream has the entries of the whole stream, and then tel
 });
 
 test('filters lose no event among more audit events and entries than one step examines', async () => {
+  const { credential } = await cluster.ok('operator', 'POST', '/v1/keys', { principal: 'asker', role: 'platform', scopes: ['read', 'corrections'] });
+  const asked = await cluster.request(credential, 'POST', '/v1/corrections', { id: 'late-1', player: 'late', currency: 'EUR', amount: '5', reason: 'goodwill' });
+  assert.equal(asked.status, 202);
   for (let turn = 0; turn < 2; turn++) {
     const players = Array.from({ length: 1100 }, (_, i) => ({ id: `new${turn}-${i}`, currency: 'EUR', balance: '1', ...(i % 3 && { segment: `s${i % 3}` }) }));
-    await cluster.ok('platform', 'POST', '/v1/imports/players', { players });
+    await cluster.ok('platform', 'POST', '/v1/imports/players', { players: players.slice(0, 550) });
+    // The decision's audit event names no player, and has only other players' around it.
+    if (turn === 0) await cluster.ok('platform', 'POST', `/v1/approvals/${asked.body.approval}/reject`, { reason: 'too much' });
+    await cluster.ok('platform', 'POST', '/v1/imports/players', { players: players.slice(550) });
     await cluster.ok('platform', 'POST', '/v1/players/late/labels', { name: 'turn', value: `t${turn}`, since: `202${turn}-01-01T00:00:00Z` });
   }
   const all = await eventsOf(cluster, { limit: 1000 });
   const created = all.filter(({ type, data }) => type === 'player.created' && data.player.startsWith('new'));
   assert.equal(created.length, 2200);
+  assert.ok(all.some((event) => event.type === 'approval.decided' && playerOf(event) === 'late'));
   for (const event of all.filter((each) => playerOf(each)?.startsWith('new'))) {
     const number = playerOf(event).split('-')[1] % 3;
     assert.equal(event.segment ?? event.data.segment, number ? `s${number}` : undefined, event.id);

@@ -1,4 +1,4 @@
-// Follows the list of payments to its end. That reads the whole ledger of the period, so the search
+// Follows the list of payments to its end. That can take long for a long period, so the search
 // reports its progress, and can be stopped and continued.
 /** @import {Schemas} from '../../../clients/typescript/src/types.js' */
 /** @import {Query} from './types.js' */
