@@ -28,13 +28,15 @@
       ansible.builtin.import_tasks: prometheus_key.yml
 
     - name: Name the key in prometheus.yml
-      ansible.builtin.import_tasks: workstation.yml
+      florin.cluster.files:
+        files:
+          - {path: "{{ secrets_dir }}/prometheus.yml", mode: "0644", content: "{{ lookup('template', 'prometheus.yml.j2') }}"}
 
     - name: Stop, so that the site keeps its monitoring
       ansible.builtin.fail:
         msg: >-
-          Give Prometheus its key, because /metrics will need one. No host was changed. Copy prometheus.key,
-          prometheus.yml and florin-alerts.yml from {{ secrets_dir }} to Prometheus's directory, let Prometheus's
+          Give Prometheus its key, because /metrics will need one. No host was changed. Copy prometheus.key
+          and prometheus.yml from {{ secrets_dir }} to Prometheus's directory, let Prometheus's
           user read the key, and reload Prometheus. Then repeat this playbook.
 
 - name: Install the package, which restarts nothing
