@@ -19,4 +19,7 @@ struct slice counterpart_name_for(const struct caller *reader, struct slice name
 const struct record *counterpart_record_for(const struct caller *reader, const struct record *r,
                                             struct record *copy);
 
+/* Changes a copy of a record, so that it tells neither the player's balance nor the debt. */
+void counterpart_hide_funds(struct record *r);
+
 #endif

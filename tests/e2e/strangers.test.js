@@ -22,12 +22,19 @@ const PLAYERS = {
   'p-excluded': ['30', { status: 'self_excluded' }],
   'p-blocked': ['31', { status: 'blocked' }],
   'p-frozen': ['32', { frozen: true }],
+  'p-limited': ['34', { limits: ['stake', 'loss'].map((kind) => ({ kind, period: 'day', currency: 'EUR', amount: '0' })) }],
+  'p-locked': ['35', { withdrawals_locked: true }],
+  'p-debtor': ['1'],
   'p-closed': ['33', { status: 'closed', keep_records: true }],
 };
 for (const [player, [amount, update]] of Object.entries(PLAYERS)) {
   await cluster.addPlayer(player, amount);
   if (update) await cluster.ok('platform', 'PATCH', `/v1/players/${player}`, { ...update, reason: 'test' });
 }
+const owed = { player: 'p-debtor', currency: 'EUR' };
+await cluster.ok('provider', 'POST', '/v1/wins', { id: 'lucky', ...owed, amount: '50', kind: 'promo' });
+await cluster.ok('provider', 'POST', '/v1/bets', { id: 'spent', ...owed, amount: '51' });
+assert.equal((await cluster.ok('provider', 'POST', '/v1/rollbacks', { id: 'unlucky', ...owed, original: 'lucky' })).debt, '50.00000');
 
 const VOLATILE = /^(seq|last_seq|at|\w+_at|hash|request_uuid|uuid|transaction_id|referenceId|date|florin-request-id|florin-applied|content-length)$/;
 
