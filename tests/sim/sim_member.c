@@ -6,6 +6,7 @@
 #include "consensus/member.h"
 #include "tests/sim/copies/law.h"
 #include "tests/sim/sim_check.h"
+#include "tests/sim/sim_net.h"
 
 enum { OPERATOR_EVERY_US = 1500000 };
 
@@ -16,9 +17,12 @@ struct operator {
     uint64_t life;
     struct member_change change;
     uint64_t members_before; /* number of the configuration when it was handed in */
+    uint64_t upsets_before;  /* count_upsets, then */
+    bool could_answer;       /* majority_can_answer, then */
 };
 
 static void act(struct world *w, const struct event *e);
+static uint64_t leader(struct world *w);
 
 static void act_later(struct world *w)
 {
@@ -78,6 +82,55 @@ static void check_done(struct world *w, const struct operator *o)
     }
 }
 
+/* Whatever has happened that may cost a probe or its echo. */
+static uint64_t count_upsets(const struct world *w)
+{
+    uint64_t n = w->check->n_members;
+
+    for (enum sim_count c = 0; c <= COUNT_ELECTION; c++) {
+        n += w->counts[c];
+    }
+    return n;
+}
+
+/* A node with a slow disk can stay in a later term than the leader, and then follows nobody. */
+static bool follows(struct world *w, const struct node *n, const struct node *lead)
+{
+    return node_awake(n) && net_sound(w, lead->id, n->id) && net_sound(w, n->id, lead->id) &&
+           driver_term(replica_driver(n->replica)) <= driver_term(replica_driver(lead->replica));
+}
+
+/* Whether a majority of the voters of after the change follows a leader. */
+static bool majority_can_answer(struct world *w, const struct member_change *c)
+{
+    const uint64_t lead = leader(w);
+    const struct node *n = &w->nodes[lead - 1];
+    unsigned voters = 0, sound = 0;
+
+    if (w->check->n_members == 0 || !node_awake(n) ||
+        !driver_is_leader(replica_driver(n->replica))) {
+        return false;
+    }
+    for (uint64_t id = 1; id <= w->n_nodes; id++) {
+        if (id == c->id ? c->op == MEMBER_PROMOTE
+                        : w->check->members[w->check->n_members - 1].role[id] == SIM_VOTER) {
+            voters++;
+            sound += id == lead || follows(w, &w->nodes[id - 1], n);
+        }
+    }
+    return sound > voters / 2;
+}
+
+static void check_refusal(struct world *w, const struct operator *o, enum member_refusal reason)
+{
+    const bool is_undisturbed = o->could_answer && count_upsets(w) == o->upsets_before;
+
+    if (reason == MEMBER_NO_QUORUM && is_undisturbed && majority_can_answer(w, &o->change)) {
+        world_fail(w, "change %u of node %u is refused, although its majority can answer",
+                   (unsigned)o->change.op, (unsigned)o->change.id);
+    }
+}
+
 static void finish(struct world *w, enum ticket_result result)
 {
     struct operator *o = w->operator;
@@ -95,6 +148,8 @@ static void finish(struct world *w, enum ticket_result result)
                    (struct slice){(const char *)o->ticket->out.base, o->ticket->out.len}, &answer,
                    &fault) != 0) {
         world_fail(w, "a refusal without a reason: %s", fault.text);
+    } else if (result == RESULT_REFUSED) {
+        check_refusal(w, o, answer.reason);
     }
     w->hash = mix(w->hash, mix((uint64_t)result, o->change.id));
     ticket_release(o->ticket);
@@ -204,6 +259,11 @@ static void act(struct world *w, const struct event *e)
     o->node = n;
     o->life = n->life;
     o->members_before = w->check->n_members;
+    o->upsets_before = count_upsets(w);
+    /* The time must suffice for the way to the leader, and for the probe. */
+    o->could_answer = timeout_ms * UINT64_C(1000) >
+                          8 * (w->profile.net_max_us + w->profile.standby_distance_us) &&
+                      majority_can_answer(w, &o->change);
     member_change_encode(&o->change, &o->ticket->in);
     world_say(w, "change %u of node %u is asked for at node %u", (unsigned)o->change.op,
               (unsigned)o->change.id, (unsigned)n->id);
