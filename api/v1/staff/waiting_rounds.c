@@ -120,22 +120,48 @@ static int read_providers(struct exchange *x, struct bytes *names)
     return rc;
 }
 
+static int read_closed(struct exchange *x, struct slice player, bool *is_closed)
+{
+    const struct query q = {.type = QUERY_PLAYER, .player = player};
+    struct ticket *held;
+    struct answer a;
+
+    if (routing_follow_player(x, player) != 0 || reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
+        return -1;
+    }
+    ticket_release(held);
+    *is_closed = a.status == PLAYER_CLOSED;
+    return 0;
+}
+
+/* An open account gets the ledger's own refusal, so that nobody closes the rounds of a player who
+ * is at play. */
+static void refuse(const struct search *s, bool is_closed)
+{
+    struct problem *p = &s->x->problem;
+
+    problem_of_verdict(p, is_closed ? VERDICT_INVALID_STATE : VERDICT_RECORDS_NOT_KEPT);
+    if (is_closed) {
+        snprintf(p->detail, sizeof p->detail,
+                 "Close these rounds first, or wait for their results: %.*s%s.",
+                 (int)MIN(s->names.len, NAMES_BYTES), (const char *)s->names.base,
+                 s->has_more ? ", and more" : "");
+    }
+}
+
 int waiting_rounds_check(struct exchange *x, struct slice player)
 {
     struct search s = {x, .player = player};
     struct bytes providers = {0};
-    int rc = routing_follow_player(x, player) != 0 ? -1 : read_providers(x, &providers);
+    bool is_closed;
+    int rc = read_closed(x, player, &is_closed) != 0 ? -1 : read_providers(x, &providers);
 
     for (struct cursor in = cursor_of(providers.base, providers.len);
          rc == 0 && !s.has_more && in.left > 0;) {
         rc = check_provider(&s, text_take(&in));
     }
     if (rc == 0 && s.names.len > 0) {
-        problem_of_verdict(&x->problem, VERDICT_INVALID_STATE);
-        snprintf(x->problem.detail, sizeof x->problem.detail,
-                 "Close these rounds first, or wait for their results: %.*s%s.",
-                 (int)MIN(s.names.len, NAMES_BYTES), (const char *)s.names.base,
-                 s.has_more ? ", and more" : "");
+        refuse(&s, is_closed);
         rc = -1;
     }
     bytes_release(&providers);
