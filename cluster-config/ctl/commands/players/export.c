@@ -81,6 +81,9 @@ static int write_profile(struct document *d)
         }
         json_object_del(reply.body, "limits");
         json_object_del(reply.body, "accounts");
+        if (!ctl_flag(d->ctl, "compliance-notes")) {
+            json_object_del(reply.body, "locked_by_compliance");
+        }
         put(d, "profile", json_incref(reply.body));
         put(d, "limits", limits);
         put(d, "linked_accounts", others);
@@ -126,12 +129,23 @@ static int write_payment(struct document *d, const json_t *payment, size_t *n_ro
     return rc;
 }
 
+/* Removes what could tell the player of an investigation, and returns whether any of the row is
+ * left. The timeline does not say who was compliance, so no freeze or lock keeps its reason. */
+static bool hide_compliance(json_t *row)
+{
+    if (json_object_get(row, "frozen") != NULL ||
+        json_object_get(row, "withdrawals_locked") != NULL) {
+        json_object_del(row, "reason");
+    }
+    return !ctl_is_true(row, "by_compliance");
+}
+
 static int write_list(struct document *d, const struct part *part)
 {
     char path[CTL_PATH_MAX];
     struct ctl_pager pager = {.path = path, .cursor = part->cursor, .member = part->member};
     size_t n_pages = 0, n_rows = 0, i;
-    const json_t *row;
+    json_t *row;
 
     if (part->after == NULL) {
         pager.path = part->before;
@@ -144,7 +158,7 @@ static int write_list(struct document *d, const struct part *part)
         }
         json_array_foreach(pager.rows, i, row)
         {
-            if (ctl_is_true(row, "by_compliance") && !ctl_flag(d->ctl, "compliance-notes")) {
+            if (!ctl_flag(d->ctl, "compliance-notes") && !hide_compliance(row)) {
                 continue;
             }
             if (part->after != NULL) {
@@ -279,8 +293,9 @@ const struct ctl_command ctl_player_export_commands[] = {
      "bonuses, free rounds, transactions and unallocated payments as one JSON document. It holds "
      "no password hash or "
      "token, and names each part that the key may not read. Any other failed read leaves no file. "
-     "Notes that compliance wrote are left out, unless a key with that scope gives "
-     "--compliance-notes. --force replaces an existing file. --output - writes to standard output.",
+     "Notes that compliance wrote, and the reasons for freezes and locks, are left out, unless a "
+     "key with that scope gives --compliance-notes. --force replaces an existing file. --output - "
+     "writes to standard output.",
      .shards = CTL_ALL_SHARDS},
     {0},
 };
