@@ -66,8 +66,10 @@ test('an account is not erased while a bet waits for its result', async () => {
     await cluster.ok(key, 'POST', '/v1/bets', money('eve', id, amount));
   }
   await cluster.ok(sports, 'POST', '/v1/wins', { ...money('eve', 'zero', '0'), round: 'lost' });
-  await cluster.ok('platform', 'PATCH', '/v1/players/eve', { status: 'closed' });
   const erase = () => cluster.request('platform', 'PATCH', '/v1/players/eve', { status: 'closed', erase: true });
+  const { body: early } = await erase();
+  assert.deepEqual([early.code, /rounds/.test(early.detail)], ['invalid_state', false], "nobody is told to close an open account's rounds");
+  await cluster.ok('platform', 'PATCH', '/v1/players/eve', { status: 'closed' });
   for (const [round, names] of [['cup', 'cup of sports, derby of sports'], ['derby', 'derby of sports']]) {
     const { status, body } = await erase();
     assert.deepEqual([status, body.detail?.split(': ')[1]], [409, `${names}.`]);
@@ -121,9 +123,13 @@ test("a player's export has compliance's notes only on request, and with that sc
   for (const [name, scopes] of [['agent', 'read,players'], ['officer', 'read,players,compliance']]) {
     await cluster.ok(await newKey(name, scopes), 'POST', '/v1/players/nina/notes', { id: name, text: `By the ${name}` });
   }
+  const officer = readFileSync(cluster.path('officer.key'), 'utf8').trim();
+  await cluster.ok(officer, 'PATCH', '/v1/players/nina', { withdrawals_locked: true, reason: 'By the investigator' });
+  await cluster.ok(officer, 'PATCH', '/v1/players/nina', { frozen: true, reason: 'By the police' });
+  await cluster.ok(officer, 'PATCH', '/v1/players/nina', { status: 'blocked', reason: 'By the player' });
   const exported = (/** @type {string} */ name, /** @type {string[]} */ ...more) => cluster.ctl('--key-file', `${name}.key`, 'player', 'export', 'nina', '--output', '-', ...more);
-  for (const name of ['agent', 'officer']) assert.deepEqual((await exported(name)).stdout.match(/By the \w+/g), ['By the agent']);
-  assert.match((await exported('officer', '--compliance-notes')).stdout, /By the officer/);
+  for (const name of ['agent', 'officer']) assert.deepEqual((await exported(name)).stdout.match(/By the \w+|\w*by_compliance/g), ['By the agent', 'By the player']);
+  assert.match((await exported('officer', '--compliance-notes')).stdout, /locked_by_compliance.*By the officer.*By the police.*By the investigator/s);
   const refused = await exported('agent', '--compliance-notes');
   assert.deepEqual([refused.stdout, /needs the scope compliance/.test(refused.stderr)], ['', true]);
 });
@@ -137,4 +143,20 @@ test("an import's events state only what applies", async () => {
   await importIvy({ status: 'blocked', until: inDays(3), ...limit('20') });
   const { events } = await cluster.ok('auditor', 'GET', '/v1/events?player=ivy&type=player.status_changed,player.limit_changed');
   assert.deepEqual(events.map(({ data }) => data.status ? [data.status, data.until] : Number(data.limits[0].amount)), [50, ['self_excluded', undefined], 20]);
+});
+
+test('the event of a looser limit has the amount that applies', async () => {
+  const daily = { kind: 'deposit', period: 'day', currency: 'EUR' };
+  const casinos = { ...daily, set_by: 'operator' };
+  await cluster.addPlayer('lou');
+  for (const limits of [
+    [{ ...daily, amount: '100' }, { ...casinos, amount: '300' }],
+    [{ ...daily, amount: '500' }, { ...casinos, amount: '200' }],
+    [{ ...daily, amount: '50' }, { ...casinos, remove: true }],
+  ]) await cluster.ok('platform', 'PATCH', '/v1/players/lou', { limits });
+  const { events } = await cluster.ok('auditor', 'GET', '/v1/events?player=lou&type=player.limit_changed');
+  assert.deepEqual(events.slice(1).map(({ data }) => data.limits), [
+    [{ ...daily, amount: '100.00000', pending: { amount: '500' } }, { ...casinos, amount: '200' }],
+    [{ ...daily, amount: '50' }, { ...casinos, amount: '200.00000', pending: { amount: null } }],
+  ]);
 });

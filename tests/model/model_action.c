@@ -66,6 +66,33 @@ static void note_return(struct model *m, const struct command *c, const struct o
     bytes_append(detail, text, (size_t)len);
 }
 
+/* From level 11, an update's event begins with each of its limits that keeps its old amount. */
+static void note_current_limits(struct model *m, const struct command *c, const struct outcome *o,
+                                struct bytes *detail)
+{
+    if (!m->level_11 || c->type != COMMAND_PLAYER_UPDATE || o->verdict != VERDICT_APPLIED) {
+        return;
+    }
+    for (unsigned i = c->n_limits; i-- > 0;) {
+        const struct limit_change *asked = &c->limits[i];
+        const struct m_limit *l = model_limit(m, c->player, asked);
+        char text[ACTION_DETAIL_MAX], amount[AMOUNT_TEXT_MAX];
+
+        if (!l->exists || !l->pending) {
+            continue;
+        }
+        money_format(l->minor, model_currency(m, asked->currency)->scale, amount);
+        int len = snprintf(text, sizeof text, "current_%slimit=%s/%s/%.*s:%s %.*s",
+                           asked->set_by == SET_BY_OPERATOR ? "operator_" : "",
+                           limit_kind_name(asked->kind), limit_period_name(asked->period),
+                           (int)asked->currency.len, asked->currency.base, amount, (int)detail->len,
+                           (const char *)detail->base);
+
+        bytes_clear(detail);
+        bytes_append(detail, text, (size_t)len);
+    }
+}
+
 /* From level 10, an event about a key begins with that key's principal. */
 static void note_owner(struct model *m, const struct command *c, struct bytes *detail)
 {
@@ -102,6 +129,7 @@ void model_write_action(struct model *m, const struct command *c, const struct o
     }
     bytes_append(&detail, m->detail.base, m->detail.len);
     note_return(m, c, o, &detail);
+    note_current_limits(m, c, o, &detail);
     note_owner(m, c, &detail);
     m->actions = must(reallocarray(m->actions, m->n_actions + 1, sizeof *m->actions));
     a = &m->actions[m->n_actions];

@@ -30,32 +30,70 @@ bool timeline_next_word(struct slice *detail, struct slice *name, struct slice *
     return true;
 }
 
-/* KIND/PERIOD/CURRENCY:AMOUNT, where the currency may contain a colon. */
-static void write_limit(struct writer *w, struct slice text, enum limit_setter set_by)
+/* Takes the amount off KIND/PERIOD/CURRENCY:AMOUNT, where the currency may contain a colon. */
+static struct slice cut_amount(struct slice *limit)
 {
-    writer_open_map(w);
-    writer_put_text(w, "kind", slice_cut(&text, '/'));
-    writer_put_text(w, "period", slice_cut(&text, '/'));
-    struct slice amount = {text.base + text.len, 0};
+    struct slice amount = {limit->base + limit->len, 0};
 
-    while (text.len > 0 && text.base[--text.len] != ':') {
+    while (limit->len > 0 && limit->base[--limit->len] != ':') {
         amount = (struct slice){amount.base - 1, amount.len + 1};
     }
-    writer_put_text(w, "currency", text);
+    return amount;
+}
+
+static void put_amount(struct writer *w, struct slice amount)
+{
     writer_key(w, "amount");
     if (slice_is(amount, "none")) {
         writer_null(w);
     } else {
         writer_text(w, amount);
     }
+}
+
+/* The amount that the limit keeps for now, if the detail has a word `name` for that limit. */
+static struct slice find_current(struct slice detail, const char *name, struct slice limit)
+{
+    struct slice word, value;
+
+    while (timeline_next_word(&detail, &word, &value)) {
+        const struct slice amount = cut_amount(&value);
+
+        if (slice_is(word, name) && slice_equal(value, limit)) {
+            return amount;
+        }
+    }
+    return slice_of("");
+}
+
+/* `currents` is the detail in which to look for the amount that applies, or is empty. */
+static void write_limit(struct writer *w, struct slice text, enum limit_setter set_by,
+                        struct slice currents)
+{
+    const struct slice amount = cut_amount(&text);
+    const struct slice current = find_current(
+        currents, set_by == SET_BY_OPERATOR ? "current_operator_limit" : "current_limit", text);
+
+    writer_open_map(w);
+    writer_put_text(w, "kind", slice_cut(&text, '/'));
+    writer_put_text(w, "period", slice_cut(&text, '/'));
+    writer_put_text(w, "currency", text);
+    put_amount(w, current.len > 0 ? current : amount);
     if (set_by != SET_BY_PLAYER) {
         writer_put_string(w, "set_by", limit_setter_name(set_by));
+    }
+    if (current.len > 0) {
+        writer_key(w, "pending");
+        writer_open_map(w);
+        put_amount(w, amount);
+        writer_close_map(w);
     }
     writer_close_map(w);
 }
 
-void timeline_put_limits(struct writer *w, struct slice detail)
+void timeline_put_limits(struct writer *w, struct slice detail, bool as_applied)
 {
+    const struct slice currents = as_applied ? detail : slice_of("");
     struct slice name, value;
     unsigned n = 0;
 
@@ -71,7 +109,7 @@ void timeline_put_limits(struct writer *w, struct slice detail)
             writer_key(w, "limits");
             writer_open_list(w);
         }
-        write_limit(w, value, set_by);
+        write_limit(w, value, set_by, currents);
     }
     if (n > 0) {
         writer_close_list(w);
@@ -161,7 +199,7 @@ static void write_event(struct listing *l, const struct listed *listed)
     for (struct slice detail = a->detail; timeline_next_word(&detail, &name, &value);) {
         timeline_put_change(w, name, value);
     }
-    timeline_put_limits(w, a->detail);
+    timeline_put_limits(w, a->detail, false);
     writer_close_map(w);
 }
 

@@ -11,8 +11,9 @@ bool timeline_next_word(struct slice *detail, struct slice *name, struct slice *
  * the limits. */
 void timeline_put_change(struct writer *w, struct slice name, struct slice value);
 
-/* Writes the member `limits`, unless the detail has none. */
-void timeline_put_limits(struct writer *w, struct slice detail);
+/* Writes the member `limits`, unless the detail has none. With `as_applied`, a limit that is
+ * cooling off has its present amount, and the requested one under `pending`. */
+void timeline_put_limits(struct writer *w, struct slice detail, bool as_applied);
 
 struct listing;
 

@@ -30,9 +30,9 @@ test('an error keeps what was typed, and names the limit', () => {
 
 test('an audit event is told in words, and its reason stays as typed', () => {
   assert.deepEqual(detailLines('status=self_excluded until_ms=1798264540411 cooling_off_s=86400 rate_per_s=5 ' +
-    'operator_limit=stake/day/EUR:1000.00 limit=loss/week/A:B:none frozen=true reason=x frozen=false'), [
+    'current_limit=loss/week/EUR:5.00 operator_limit=stake/day/EUR:1000.00 limit=loss/week/A:B:none frozen=true reason=x frozen=false'), [
     'Status: Self-excluded', 'Until: 2026-12-26 05:55:40', 'Cooling-off period: 1 day', 'Requests per second: 5',
-    'Daily stake limit (casino’s): 1,000.00 EUR', 'Weekly loss limit: removal in A:B', 'Frozen: yes',
+    'Weekly loss limit for now: 5.00 EUR', 'Daily stake limit (casino’s): 1,000.00 EUR', 'Weekly loss limit: removal in A:B', 'Frozen: yes',
     'Reason: x frozen=false']);
   assert.deepEqual(detailLines('status=self_excluded until_ms=1798264540411 lapses=true reason=asked'),
     ['Status: On a break', 'Until: 2026-12-26 05:55:40', 'Reason: asked']);
