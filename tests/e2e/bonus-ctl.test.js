@@ -34,7 +34,7 @@ test('game weights come from options and from a file as a spreadsheet saves it',
   cluster.write('fraction.csv', 'provider,game,percent\ndemo,dice,0.1\n');
   cluster.write('misnamed.csv', 'provider,title,percent\ndemo,dice,10\n');
   await assertUsageError('game-weights add x fraction.csv --default 0', /line 2, column percent.*whole percentage/);
-  await assertUsageError('game-weights add x misnamed.csv --default 0', /columns provider, game and percent/);
+  await assertUsageError('game-weights add x misnamed.csv --default 0', /no column 'game'[^]*FIELD is provider, game or percent/);
   await assertUsageError('game-weights add x --default 0 --rule demo=101', /--rule demo=101/);
   await assertUsageError('game-weights add x', /--default/);
 });

@@ -64,12 +64,13 @@ test('rollbacks happen once, leave a debt and bar unknown originals', async () =
   assert.equal(await staff.net(w), -30);
 });
 
-test('a rollback closes its round, and a win can still be booked anew', async () => {
+test('a rollback closes its round, unless a bet still stands in it', async () => {
   const w = await beexar.newWallet();
-  await beexar.betwin(w, [bet('r1', '10'), win('r2', '50')]);
+  await beexar.betwin(w, [bet('r1', '10'), bet('r2', '5')]);
   await succeeds(beexar.rollback(w, [['r3', 'r2']]), 90);
+  assert.deepEqual(await staff.openRounds(w), ['round']);
+  await succeeds(beexar.rollback(w, [['r4', 'r1']]), 100);
   assert.deepEqual(await staff.openRounds(w), []);
-  await succeeds(beexar.betwin(w, [win('r4', '5')]), 95);
 });
 
 test('finish closes a round, and succeeds for a closed or unknown one', async () => {

@@ -143,7 +143,8 @@ test('game dialects and their secrets work on every shard', async () => {
   const beexar = await new Beexar(s3).create();
   const grant = { id: 'spins', provider: beexar.id, player: wallet.player, currency: 'EUR' };
   await home.ok('platform', 'POST', '/v1/grants', grant);
-  assert.equal(Number((await beexar.freespins('spins', '5')).balance), 95);
+  assert.equal(Number((await beexar.freespins('spins', '5')).balance), 0, 'this provider has had no session');
+  assert.equal(await balance(home, wallet.player), 95);
   const paid = await home.ok('platform', 'GET', `/v1/grants/spins?provider=${beexar.id}`);
   assert.equal(paid.status, 'paid');
 });
