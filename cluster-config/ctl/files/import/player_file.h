@@ -119,9 +119,9 @@ struct player_file {
     struct zone *zone;
     const char *mapped[IMPORT_FIELDS]; /* by --map, or NULL */
     int columns[IMPORT_FIELDS];
+    int dropped[IMPORT_FIELDS]; /* by csv_table_find_dropped */
     struct import_label labels[IMPORT_LABELS_MAX];
     size_t n_labels;
-    int dropped[IMPORT_FIELDS];                 /* by csv_table_find_dropped */
     const char *pending_words[CSV_COLUMNS_MAX]; /* of each column that is not imported, or NULL */
     struct import_currency currencies[IMPORT_CURRENCIES_MAX];
     size_t n_currencies;
