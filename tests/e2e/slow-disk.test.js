@@ -17,6 +17,9 @@ async function started(t, options) {
   return { cluster, disks };
 }
 
+/** As after any earlier scrape, the node then knows the key without its main loop. */
+const scrapeOnce = (node) => metric(node, 'florin_leader');
+
 const bet = (id) => ({ id, player: 'alice', currency: 'EUR', amount: '1' });
 
 test('a leader whose disk hangs hands over, and books its waiting bet once', async (t) => {
@@ -38,6 +41,7 @@ test('a leader whose disk hangs hands over, and books its waiting bet once', asy
 test('the age of a hung sync is scraped even while the main loop waits for it', async (t) => {
   const { cluster, disks } = await started(t, { nodes: 1 });
   const [node] = cluster.nodes;
+  await scrapeOnce(node);
   disks.hang(node);
   const booked = cluster.ok('provider', 'POST', '/v1/bets', bet('b1'));
   await waitFor('the age', async () => (await metric(node, 'florin_log_sync_age_seconds')) >= 1);
@@ -72,6 +76,7 @@ test('florinctl moves leadership off a hung disk before the leader would hand ov
   await waitFor('its leadership', async () => (await cluster.ctl('cluster', 'transfer', old.id)).code === 0);
   disks.slow(old, 1000);
   await cluster.ok('provider', 'POST', '/v1/bets', bet('slow'));
+  await scrapeOnce(old);
   disks.hang(old);
   const booked = cluster.ok('provider', 'POST', '/v1/bets', bet('hung'));
   await waitFor('the stall', async () => (await metric(old, 'florin_stalled')) === 1);

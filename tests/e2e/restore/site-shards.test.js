@@ -40,8 +40,8 @@ test('a home shard from before the first map fences no shard until it has commit
   await waitFor('the fence', async () => /another cluster has replaced this shard/.test(s2.nodes[0].log()));
 });
 
-test('a repair after a recovery does not read old records', async (t) => {
-  const PAGES = 12; // of 4,096 records, which a repair would read twice
+test('a repair after a recovery does not read the bets, even while they are new', async (t) => {
+  const PAGES = 12; // of 4,096 records, which a scan would read twice
   const home = await createCluster({ config, nodes: 1 });
   const site = new Deployment(home, { config, nodes: 1 });
   t.after(() => site.stop());
@@ -69,5 +69,5 @@ test('a repair after a recovery does not read old records', async (t) => {
   await clocks[0].advance(DAY_S, 'home');
   await clocks[1].advance(0, 's2');
   const whenOld = await callsOfRepair();
-  assert.ok(whenOld < whileNew - PAGES, `${whenOld} calls, and ${whileNew} while the records were new`);
+  assert.ok(Math.abs(whileNew - whenOld) < 2 * PAGES, `${whenOld} calls, and ${whileNew} while the records were new`);
 });

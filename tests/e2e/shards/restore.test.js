@@ -181,15 +181,24 @@ test('a home shard that returns after a copy took over reports no revocation as 
   const [atHome, atCopy, reenabled] = keys;
   await disable(home, reenabled);
   const file = await site.backUp('home');
-  await without(home, () =>
-    site.withCopy(file, [], async (copy) => {
-      const output = await copy.ctlOk('shard', 'repair', '--timeout', '90s');
-      assert.match(output, /shard endpoints home/);
-      await disable(copy, atCopy);
-      await copy.ctlOk('key', 'enable', idOf(reenabled), '--timeout', '90s');
-    }),
-  );
-  const { code, stderr } = await home.ctl('key', 'disable', idOf(atHome));
+  const signalOthers = (signal) => [s2, s3].forEach(({ nodes: [node] }) => node.process.kill(signal));
+  let revocation;
+  try {
+    await without(home, async () => {
+      await site.withCopy(file, [], async (copy) => {
+        const output = await copy.ctlOk('shard', 'repair', '--timeout', '90s');
+        assert.match(output, /shard endpoints home/);
+        await disable(copy, atCopy);
+        await copy.ctlOk('key', 'enable', idOf(reenabled), '--timeout', '90s');
+      });
+      signalOthers('SIGSTOP'); // their first answer would fence the old home shard
+    });
+    revocation = home.ctl('key', 'disable', idOf(atHome));
+    await waitFor('the revocation at home', async () => (await home.ok('operator', 'GET', `/v1/keys/${idOf(atHome)}`)).disabled);
+  } finally {
+    signalOthers('SIGCONT');
+  }
+  const { code, stderr } = await revocation;
   assert.deepEqual([code, await accepts(s2, atHome)], [4, true], stderr);
   await hasStatuses('replaced,diverged,diverged');
   await assertFenced(home, 'of-s3');
