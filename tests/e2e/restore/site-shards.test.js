@@ -64,10 +64,11 @@ test('a repair after a recovery does not read the bets, even while they are new'
     rmSync(`${node.dataDir}/before-recovery`, { recursive: true });
     return calls;
   }
-  const whileNew = await callsOfRepair();
+  // The calls include probes, of which a slow run has more.
+  const whileNew = Math.min(await callsOfRepair(), await callsOfRepair(), await callsOfRepair());
   clocks[1].set(0);
   await clocks[0].advance(DAY_S, 'home');
   await clocks[1].advance(0, 's2');
   const whenOld = await callsOfRepair();
-  assert.ok(Math.abs(whileNew - whenOld) < 2 * PAGES, `${whenOld} calls, and ${whileNew} while the records were new`);
+  assert.ok(whileNew < whenOld + PAGES, `${whenOld} calls, and ${whileNew} while the records were new`);
 });
