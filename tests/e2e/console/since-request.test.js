@@ -100,12 +100,12 @@ test('a win that names nothing may be the result of a bet without a round', asyn
 });
 
 test('a bet whose loss may be an earlier play’s is refused with a remedy that works', async () => {
-  await cluster.addPlayer('flo', '100');
-  await play('bets', 'flo', '10');
-  const { id: original } = await play('wins', 'flo', '30');
-  const { id } = await play('bets', 'flo', '50');
-  await send('provider', 'rollbacks', { id: unique('back'), player: 'flo', currency: 'EUR', original });
-  await play('wins', 'flo', '0');
+  await cluster.addPlayer('rae', '100');
+  await play('bets', 'rae', '10');
+  const { id: original } = await play('wins', 'rae', '30');
+  const { id } = await play('bets', 'rae', '50');
+  await send('provider', 'rollbacks', { id: unique('back'), player: 'rae', currency: 'EUR', original });
+  await play('wins', 'rae', '0');
   await boss.open('transaction', { id, provider: 'demo' });
   await boss.prepare('Void bet', { Reason });
   await boss.see('return the stake by a correction', boss.dialog);
