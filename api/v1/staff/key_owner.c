@@ -7,13 +7,12 @@
 
 #include "api/backend/ask.h"
 #include "api/codec/time.h"
-#include "api/request/submit.h"
+#include "api/v1/staff/all_keys.h"
 #include "consensus/os/system_clock.h"
-
-enum { PAGE = 1000 };
 
 /* What the principal's earlier keys show. Each expiry is an API key's; 0 means none. */
 struct owner {
+    const struct command *command;
     bool has_keys, is_person, has_access;
     bool has_scopes, has_service_allowance; /* any key, even one that has ended */
     bool has_this_key; /* the request is a repeat, or links the same subject again */
@@ -23,8 +22,10 @@ struct owner {
     char other_spelling[ID_MAX + 1]; /* a name of the same role that differs only in case */
 };
 
-static void note_key(struct owner *o, const struct command *c, const struct key_info *k)
+static void note_key(void *owner, const struct key_info *k)
 {
+    struct owner *o = owner;
+    const struct command *c = o->command;
     const struct slice name = k->principal;
 
     if (k->role != c->role || name.len != c->principal.len ||
@@ -53,33 +54,6 @@ static void note_key(struct owner *o, const struct command *c, const struct key_
         o->newest_at_ms = k->created_at_ms;
         o->newest_expiry_ms = k->rights.expires_at_ms;
     }
-}
-
-static int read_owner(struct exchange *x, const struct command *c, struct owner *o)
-{
-    char after[ID_MAX + 1] = "";
-
-    do {
-        const struct query q = {.type = QUERY_KEYS, .limit = PAGE, .name = slice_of(after)};
-        struct ticket *held;
-        struct key_info k;
-        struct fault fault;
-        struct answer a;
-        int more;
-
-        if (reads_ask(x, TICKET_QUERY, &q, &held, &a) != 0) {
-            return -1;
-        }
-        while ((more = answer_next_key(&a, &k, &fault)) == 1) {
-            note_key(o, c, &k);
-        }
-        snprintf(after, sizeof after, "%.*s", (int)a.next_key.len, a.next_key.base);
-        ticket_release(held);
-        if (more != 0) {
-            return problem_set(&x->problem, PROBLEM_INTERNAL, "%s", fault.text);
-        }
-    } while (after[0] != '\0');
-    return 0;
 }
 
 static bool needs_choice(const struct owner *o, const struct new_key *key)
@@ -154,13 +128,13 @@ int key_owner_check(struct exchange *x, const struct command *c, const struct ne
                     struct key_owner *owner)
 {
     const struct value *same = value_get(x->tree.root, "same_owner");
-    struct owner o = {0};
+    struct owner o = {.command = c};
 
     *owner = (struct key_owner){0};
     if (c->role == ROLE_PROVIDER || c->role == ROLE_GATEWAY) {
         return 0;
     }
-    if (read_owner(x, c, &o) != 0 || (!o.has_keys && check_new_name(x, &o, c) != 0)) {
+    if (all_keys_visit(x, note_key, &o) != 0 || (!o.has_keys && check_new_name(x, &o, c) != 0)) {
         return -1;
     }
     if (same != NULL && same->boolean) {
