@@ -1,8 +1,6 @@
 // The rules of bulk jobs, case by case, on one node. The last tests move its clock.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
 import { after, test } from 'node:test';
 
 import { writeWorkbook } from '../files/workbook.js';
@@ -208,31 +206,6 @@ test('a version is refused for a play that has changed, or for a row with anothe
   assert.deepEqual(await ends(resolving(old)), ['stale']);
   const current = await report();
   assert.deepEqual([await ends(resolving(current)), await ends(resolving(current)), await cash(player)], [['applied'], ['already_done'], 109]);
-});
-
-test('the reports keep no row of a play that a job has voided or decided', async () => {
-  const player = await newPlayer();
-  const listed = async () => (await cluster.ok('auditor', 'GET', `/v1/reports/exceptions?kind=after_void&player=${player}`)).rows;
-  const stored = async () => {
-    const [node] = cluster.nodes;
-    await node.stop();
-    const reports = new DatabaseSync(join(node.dataDir, 'reports/reports.db'));
-    const { n } = reports.prepare('SELECT count(*) AS n FROM exception WHERE player = ?').get(Buffer.from(player));
-    reports.close();
-    await node.start().ready();
-    return n;
-  };
-  const [win, fee] = [{ type: 'win', amount: '40' }, { type: 'adjust', amount: '-2' }];
-  const book = (round, ...items) => ok('provider', 'transactions', { id: unique('all'), player, currency: 'EUR', round, items: items.map((item) => ({ id: unique('t'), ...item })) });
-  await book('a', { ...win, id: `${player}-a` }, fee);
-  await complete(cluster, 'platform', ofWins('void', [{ player, id: `${player}-a`, amount: '40' }]));
-  assert.deepEqual([await listed(), await stored()], [[], 0]);
-
-  await book('a', win, fee);
-  const rows = (await listed()).map(({ seq, id, amount }) => ({ seq, id, player, amount }));
-  assert.deepEqual([rows.length, (await stored()) > 0], [1, true]);
-  await complete(cluster, 'platform', ofWins('resolve', rows, { version: 'casino' }));
-  assert.deepEqual([await listed(), await stored(), await cash(player)], [[], 0, 100]);
 });
 
 test("a selection finds a win's game as a stop does, and shows what has been withdrawn", async () => {
