@@ -208,6 +208,22 @@ test('a version is refused for a play that has changed, or for a row with anothe
   assert.deepEqual([await ends(resolving(current)), await ends(resolving(current)), await cash(player)], [['applied'], ['already_done'], 109]);
 });
 
+test("a play stays listed when a round's void joins an earlier play's voids to it", async () => {
+  const player = await newPlayer();
+  const [staff, money] = [{ provider: 'demo', player, reason }, { player, currency: 'EUR', round: 'r' }];
+  const [first, win, stuck] = [unique('b'), unique('w'), unique('b')];
+  await ok('provider', 'bets', { ...money, id: first, amount: '10' });
+  await ok('provider', 'wins', { ...money, id: win, amount: '40', bet: first });
+  await ok('provider', 'bets', { ...money, id: stuck, amount: '5' });
+  await ok('platform', `transactions/${stuck}/void`, staff);
+  await ok('provider', 'rounds/r/close', { id: unique('c'), player });
+  for (const id of [win, first]) await ok('platform', `transactions/${id}/void`, staff);
+  const listed = async () => (await cluster.ok('auditor', 'GET', `/v1/reports/exceptions?kind=after_void&player=${player}`)).rows.map(({ amount }) => amount);
+  assert.deepEqual(await listed(), ['-5.00000']); // the reports have now read those voids
+  await ok('platform', 'rounds/r/void', { ...staff, id: unique('v') });
+  assert.deepEqual(await listed(), ['25.00000']);
+});
+
 test("a selection finds a win's game as a stop does, and shows what has been withdrawn", async () => {
   const player = await newPlayer();
   const { id: session } = await ok('platform', 'sessions', { player, provider: 'demo', game: 'book' });
