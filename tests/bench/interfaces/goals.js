@@ -1,4 +1,5 @@
-// Judges the goals of docs/reference/benchmarks.md#every-interface, on the large ledger.
+// Judges the goals for the cases' costs, on the large ledger. The verifier's buffers for sorting fill
+// up to 8 MiB, so it can miss its goal for memory on a shard of fewer than 200,000 entries.
 import { printTable } from '../support/launch.js';
 import { nameOf } from './case.js';
 import { totalMs } from './sweep.js';

@@ -1,5 +1,7 @@
 // Times every route, command and console page on a ledger and on one of ten times its size.
-// `make bench-interfaces` gives the options, and docs/reference/benchmarks.md the method.
+// `make bench-interfaces` gives the options: SIZE is the small ledger's entries, at least 500. MIX is
+// `play` (50 entries a player, 5 providers, 4% payments) or `payments` (10, 20 and 30%). SHARDS has
+// one run for each number. ONLY matches the cases' names, and `goals` selects those with a goal.
 // Exits with 1 if a case fails. A missed goal is only printed.
 import { parseArgs } from 'node:util';
 

@@ -1,4 +1,11 @@
-// Prints the costs of the cases, the worst first.
+// Prints the costs of the cases, the worst first. Each is the median CPU time of up to seven trials,
+// so no figure includes a wait for the disk.
+//
+// - Nodes: all threads of all nodes, less what idle nodes use, and without work that follows the answer.
+// - Client: florinctl, or Chromium, which counts towards neither the order nor the growth.
+// - Main loop: its share of the nodes' time, on the large ledger.
+// - Growth: the time of the nodes and florinctl on the large ledger, divided by that on the small one.
+// - Longest slice: the most CPU time that a main loop used between two polls. A bet can wait that long.
 import { printTable } from '../support/launch.js';
 import { nameOf } from './case.js';
 import { totalMs } from './sweep.js';
