@@ -30,12 +30,15 @@ test('a new cluster starts at the newest level while a founder is absent', async
   await assertLevel(cluster, cluster.nodes.slice(0, 2), NEWEST_LEVEL);
 });
 
-test("a new cluster with a founder of the previous release starts at that release's level", async (t) => {
-  const cluster = await createCluster({ nodes: 2 });
-  t.after(() => cluster.stop());
-  cluster.nodes[1].binary = OLD;
-  await assertLevel(cluster, cluster.nodes, PREVIOUS_LEVEL);
-});
+for (const leader of ['this', 'the previous']) {
+  test(`a new cluster with a founder of the previous release starts at its level, led by ${leader} release`, async (t) => {
+    const cluster = await createCluster({ nodes: 2 });
+    t.after(() => cluster.stop());
+    cluster.nodes[1].binary = OLD;
+    cluster.nodes[leader === 'this' ? 1 : 0].config.election_timeout = '60s';
+    await assertLevel(cluster, cluster.nodes, PREVIOUS_LEVEL);
+  });
+}
 
 test('the sample configs of the previous release are accepted, also with their defaults spelled out', async (t) => {
   const cluster = await createCluster();
