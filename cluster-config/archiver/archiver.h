@@ -73,12 +73,12 @@ struct archiver {
     char shard_dir[ARCHIVE_PATH_MAX];
     bool fatal; /* a retry cannot help with the last fault */
 
-    /* Only the base job uses the tally: the total size of the segments after `base`, up to the log
-     * index `until`. */
-    struct log_tally {
+    /* Only the base job uses `since_base`: the total size of the segments after `base`, up to the
+     * log index `until`. */
+    struct log_size {
         struct archive_file base;
         uint64_t until, bytes;
-    } tally;
+    } since_base;
     uint64_t backup_bytes; /* the size of the shard's uncompressed backup, as of the last attempt */
     uint64_t make_room_at_ms;     /* ctl_now_ms before which no more files are removed early */
     uint64_t base_for_hole_at_ms; /* likewise, for another base that only a hole makes due */

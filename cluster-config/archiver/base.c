@@ -160,13 +160,13 @@ static int take_base(struct archiver *a, struct archive_source *source, struct f
     return rc;
 }
 
-static int tally_segment(void *context, const struct archive_file *segment, struct fault *fault)
+static int add_segment_size(void *context, const struct archive_file *segment, struct fault *fault)
 {
     struct archiver *a = context;
 
     (void)fault;
-    a->tally.bytes += archiver_file_bytes(a, segment);
-    a->tally.until = segment->last;
+    a->since_base.bytes += archiver_file_bytes(a, segment);
+    a->since_base.until = segment->last;
     return 0;
 }
 
@@ -174,12 +174,13 @@ static bool is_outgrown(struct archiver *a, const struct archive_file *base)
 {
     struct fault ignored; /* the next step continues, and the base's age still counts */
 
-    if (a->tally.base.last != base->last || strcmp(a->tally.base.history, base->history) != 0) {
-        a->tally = (struct log_tally){.base = *base, .until = base->last};
+    if (a->since_base.base.last != base->last ||
+        strcmp(a->since_base.base.history, base->history) != 0) {
+        a->since_base = (struct log_size){.base = *base, .until = base->last};
     }
-    archive_each_segment(NULL, a->shard_dir, base->history, a->tally.until, tally_segment, a,
-                         &ignored);
-    return a->tally.bytes * BASE_TO_LOG >= archiver_file_bytes(a, base);
+    archive_each_segment(NULL, a->shard_dir, base->history, a->since_base.until, add_segment_size,
+                         a, &ignored);
+    return a->since_base.bytes * BASE_TO_LOG >= archiver_file_bytes(a, base);
 }
 
 static bool is_cut_off(const struct archiver *a, const struct archive_bases *bases)

@@ -17,12 +17,12 @@
 enum { NODE_KEY_MAX = ACCOUNT_TEXT_MAX + ID_MAX + 2, ID_HASH_BYTES = 16 };
 
 struct node {
-    wide_sum balance_minor;   /* of an account in a currency */
-    wide_sum debt_minor;      /* beside a player's balance */
-    uint64_t last_seq;        /* of a player, under "player:NAME" alone */
-    size_t total;             /* index of its currency's total */
-    enum ids_scope scope;     /* of a principal, under "ids:NAME" */
-    struct bonus_tally tally; /* under "tally:PLAYER", a line feed and the id of the bonus */
+    wide_sum balance_minor;     /* of an account in a currency */
+    wide_sum debt_minor;        /* beside a player's balance */
+    uint64_t last_seq;          /* of a player, under "player:NAME" alone */
+    size_t total;               /* index of its currency's total */
+    enum ids_scope scope;       /* of a principal, under "ids:NAME" */
+    struct bonus_totals totals; /* under "totals:PLAYER", a line feed and the id of the bonus */
     char key[];
 };
 
@@ -317,9 +317,9 @@ static const char *check_bonus(struct ledger_verifier *v, const struct record *r
     if (r->bonus.id.len == 0) {
         return NULL;
     }
-    snprintf(key, sizeof key, "tally:%.*s\n%.*s", (int)r->player.len, r->player.base,
+    snprintf(key, sizeof key, "totals:%.*s\n%.*s", (int)r->player.len, r->player.base,
              (int)r->bonus.id.len, r->bonus.id.base);
-    return bonus_tally_add(&node_of(v, key, &made)->tally, r);
+    return bonus_totals_add(&node_of(v, key, &made)->totals, r);
 }
 
 static int check_money(struct ledger_verifier *v, const struct record *r, struct fault *fault)

@@ -8,7 +8,7 @@
  * below zero; the value and the postings of each bonus follow from its records; and per currency
  * all balances add up to zero.
  *
- * Memory holds a balance for each account and currency, and a tally for each bonus. Each record's
+ * Memory holds a balance for each account and currency, and totals for each bonus. Each record's
  * id is hashed, and goes to temporary files (statemachine/files/sorter.h). */
 #ifndef FLORIN_LEDGER_VERIFY_H
 #define FLORIN_LEDGER_VERIFY_H

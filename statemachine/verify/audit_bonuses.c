@@ -1,9 +1,9 @@
 /* Verifies the stored bonuses against the ledger.
  *
- * The replay adds each record of a bonus to a tally for that bonus. Afterwards these must hold:
+ * The replay adds each record of a bonus to the totals of that bonus. Afterwards these must hold:
  * - Each stored bonus has the terms and the expiry of its grant, and the state, value and wagering
- *   of its tally.
- * - The number of stored bonuses equals the number of tallies, so no bonus has lost its row.
+ *   of its totals.
+ * - The number of stored bonuses equals the number of replayed ones, so no bonus has lost its row.
  * - Each active bonus is the one that its player's balance record names, with the same funds.
  * - The numbers of active bonuses, of balance records with an active bonus, and of current items in
  *   the expiry queue are equal. An active bonus that the queue lacked would be missed when bonuses
@@ -12,33 +12,33 @@
 #include "statemachine/types/texts.h"
 #include "statemachine/verify/audit_private.h"
 
-/* Reads the tally, and then replaces it if `r` is a record of that bonus. NULL, or the error. */
-static const char *use_tally(struct audit *a, struct slice player, struct slice id,
-                             const struct record *r, struct bonus_tally *tally)
+/* Reads the totals, and then replaces them if `r` is a record of that bonus. NULL, or the error. */
+static const char *use_totals(struct audit *a, struct slice player, struct slice id,
+                              const struct record *r, struct bonus_totals *totals)
 {
     char buffer[STORE_KEY_MAX];
     const struct slice key = round_key(player, id, slice_of(""), buffer);
     uint64_t hash = changes_hash(a->state->layers.hash_key, TABLE_BONUS, key);
     const struct change *known = changes_get(a->books, TABLE_BONUS, key, hash);
 
-    memset(tally, 0, sizeof *tally);
+    memset(totals, 0, sizeof *totals);
     if (known != NULL) {
-        memcpy(tally, known->value, sizeof *tally);
+        memcpy(totals, known->value, sizeof *totals);
     }
-    const char *error = r == NULL ? NULL : bonus_tally_add(tally, r);
+    const char *error = r == NULL ? NULL : bonus_totals_add(totals, r);
 
     if (r != NULL) {
         changes_put(a->books, TABLE_BONUS, key, hash,
-                    (struct slice){(const char *)tally, sizeof *tally});
+                    (struct slice){(const char *)totals, sizeof *totals});
     }
     return error;
 }
 
 int audit_bonus_of_record(struct audit *a, const struct record *r, struct fault *fault)
 {
-    struct bonus_tally tally;
+    struct bonus_totals totals;
     const char *error =
-        r->bonus.id.len == 0 ? NULL : use_tally(a, r->player, r->bonus.id, r, &tally);
+        r->bonus.id.len == 0 ? NULL : use_totals(a, r->player, r->bonus.id, r, &totals);
 
     return error == NULL ? 0 : audit_wrong(fault, r->seq, error);
 }
@@ -59,7 +59,7 @@ static int check_active(const struct audit *a, const struct bonus *b, struct fau
 static int audit_row(struct audit *a, struct slice key, struct slice value, struct fault *fault)
 {
     struct cursor in = cursor_of(value.base, value.len);
-    struct bonus_tally tally;
+    struct bonus_totals totals;
     struct record grant;
     uint64_t seq;
 
@@ -75,12 +75,12 @@ static int audit_row(struct audit *a, struct slice key, struct slice value, stru
         state_record(a->state, b.seq, &grant, fault) != 0) {
         return -1;
     }
-    use_tally(a, b.player, b.id, NULL, &tally);
+    use_totals(a, b.player, b.id, NULL, &totals);
     if (seq != b.seq || grant.type != COMMAND_BONUS_GRANT ||
         !bonus_terms_equal(&grant.terms, &b.terms) ||
         b.expires_at_ms != grant.at_ms + 1000 * (uint64_t)b.terms.expires_s ||
-        b.state != tally.state || b.value_minor != tally.value_minor ||
-        b.required_minor != tally.required_minor || b.wagered_minor != tally.wagered_minor) {
+        b.state != totals.state || b.value_minor != totals.value_minor ||
+        b.required_minor != totals.required_minor || b.wagered_minor != totals.wagered_minor) {
         return audit_wrong(fault, b.seq, "its stored bonus is not what the ledger adds up to");
     }
     a->n_bonuses++;

@@ -52,7 +52,7 @@ struct audit {
      * TABLE_PLAYER       player: the last seq
      * TABLE_HOLD         as a balance: wins under review
      * TABLE_TRANSACTION  seq of a deposit or settle: what was taken back, or is left
-     * TABLE_BONUS        player, id: a struct bonus_tally */
+     * TABLE_BONUS        player, id: a struct bonus_totals */
     struct changes *books;
     /* More books. They are complete before the replay, so a piece may read them during it.
      * TABLE_CURRENCY     player: the number of currencies, if it is above one

@@ -1,10 +1,10 @@
 /* The refusal log's decoders on any bytes, as a filter and as another node's reply. The bytes are
  * also kept as a request's id, by which the log must then find exactly that request. A reply
- * with tallies, which travels in the same way, must survive being encoded again. */
+ * with totals, which travels in the same way, must survive being encoded again. */
 #include <assert.h>
 
 #include "api/metrics/refusal_log.h"
-#include "api/metrics/tally.h"
+#include "api/metrics/transaction_totals.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -24,16 +24,16 @@ static unsigned count_refusals(struct slice reply)
     return n;
 }
 
-static void check_tallies(struct slice reply)
+static void check_totals(struct slice reply)
 {
     struct cursor in = cursor_of(reply.base, reply.len);
     struct bytes again = {0};
-    struct tally sum = {0};
-    struct principal_tally p;
+    struct transaction_totals sum = {0};
+    struct principal_totals p;
 
-    while (principal_tally_take(&in, &p)) {
-        principal_tally_append(&p, &again);
-        tally_add(&sum, &p.tally);
+    while (principal_totals_take(&in, &p)) {
+        principal_totals_append(&p, &again);
+        transaction_totals_add(&sum, &p.totals);
     }
     assert(again.len <= reply.len &&
            (again.len == 0 || memcmp(again.base, reply.base, again.len) == 0));
@@ -47,7 +47,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     struct bytes fields = {0}, filter = {0}, reply = {0};
 
     count_refusals(input);
-    check_tallies(input);
+    check_totals(input);
     refusal_field_append(&fields, (struct refusal_field){KEPT_ID, name, input});
     const struct refusal refusal = {
         .request_id = name, .from = name, .principal = name, .fields = slice_of_bytes(&fields)};

@@ -44,9 +44,9 @@ static const struct law *const laws[] = {&law_undo,
                                          NULL};
 
 static struct trial *run_trial(const struct property *p, const struct plan *plan,
-                               struct tally *tally)
+                               struct stats *stats)
 {
-    struct trial *t = trial_open(plan, tally);
+    struct trial *t = trial_open(plan, stats);
 
     world_create(t);
     p->run(t);
@@ -68,9 +68,9 @@ static bool choose_level(const struct property *p, struct plan *plan)
     return true;
 }
 
-static bool holds(const struct property *p, const struct plan *plan, struct tally *tally)
+static bool holds(const struct property *p, const struct plan *plan, struct stats *stats)
 {
-    struct trial *t = run_trial(p, plan, tally);
+    struct trial *t = run_trial(p, plan, stats);
     bool held = t->violation_line == 0;
 
     trial_close(t);
@@ -80,7 +80,7 @@ static bool holds(const struct property *p, const struct plan *plan, struct tall
 /* Prints the trial without the optional lines that the violation does not need. */
 static void report_violation(const struct law *law, const struct property *p, struct plan plan)
 {
-    struct tally ignored = {0};
+    struct stats ignored = {0};
     struct trial *t = run_trial(p, &plan, &ignored);
 
     for (bool shrunk = true; shrunk;) {
@@ -103,18 +103,18 @@ static void report_violation(const struct law *law, const struct property *p, st
 }
 
 static bool check(const struct law *law, const struct property *p, struct plan plan,
-                  uint64_t trials, struct tally *tally)
+                  uint64_t trials, struct stats *stats)
 {
     uint64_t judged = 0;
 
     for (uint64_t i = 0; i < trials; i++, plan.seed++) {
-        uint64_t checks = tally->checks;
+        uint64_t checks = stats->checks;
 
-        if (choose_level(p, &plan) && !holds(p, &plan, tally)) {
+        if (choose_level(p, &plan) && !holds(p, &plan, stats)) {
             report_violation(law, p, plan);
             return false;
         }
-        judged += tally->checks > checks;
+        judged += stats->checks > checks;
     }
     if (trials >= FULL_RUN_TRIALS && judged < trials / 4) {
         printf("laws: only %llu trials of %s checked anything\n", (unsigned long long)judged,
@@ -126,7 +126,7 @@ static bool check(const struct law *law, const struct property *p, struct plan p
 
 static bool detects(const struct law *law, struct plan plan, uint64_t trials, const char *what)
 {
-    struct tally ignored = {0};
+    struct stats ignored = {0};
 
     for (uint64_t i = 0; i < trials; i++, plan.seed++) {
         for (const struct property *p = law->properties; p->name != NULL; p++) {
@@ -177,7 +177,7 @@ static bool parse_number(const char *text, uint64_t *number)
 int main(int argc, char **argv)
 {
     struct plan plan = {.level = FEATURE_LEVEL_MAX};
-    struct tally tally = {0};
+    struct stats stats = {0};
     const char *only = argc == 4 ? argv[3] : NULL;
     unsigned properties = 0, failures = 0;
     uint64_t trials;
@@ -196,7 +196,7 @@ int main(int argc, char **argv)
             if (only == NULL || strcmp(only, p->name) == 0) {
                 is_chosen = true;
                 properties++;
-                failures += !check(laws[i], p, plan, trials, &tally);
+                failures += !check(laws[i], p, plan, trials, &stats);
             }
         }
         /* A law of one property is checked in full by naming that property. */
@@ -209,13 +209,13 @@ int main(int argc, char **argv)
         fprintf(stderr, "laws: unknown property '%s'\n", argv[3]);
         return 2;
     }
-    tally_print_pairs(&tally);
+    stats_print_pairs(&stats);
     if (only != NULL) {
-        tally_print(&tally);
+        stats_print(&stats);
     } else if (full && failures == 0) {
-        failures = tally_report_gaps(&tally);
+        failures = stats_report_gaps(&stats);
     }
     printf("laws: %u properties, %llu trials each, %llu checks, %u failed\n", properties,
-           (unsigned long long)trials, (unsigned long long)tally.checks, failures);
+           (unsigned long long)trials, (unsigned long long)stats.checks, failures);
     return failures == 0 ? 0 : 1;
 }

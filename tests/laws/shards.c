@@ -63,7 +63,7 @@ static void copy_catalogue(struct site *s, unsigned shard)
 
 static void add_shard(struct site *s, unsigned shard)
 {
-    struct trial *t = shard == SHARD_HOME ? s->t : trial_open(s->t->plan, s->t->tally);
+    struct trial *t = shard == SHARD_HOME ? s->t : trial_open(s->t->plan, s->t->stats);
     struct command c = {0};
 
     s->shards[shard] = t;

@@ -175,7 +175,7 @@ static bool count_result(struct trial *t, const struct command *c)
 {
     t->unsupported |= last_verdict(t) == VERDICT_UPGRADE_REQUIRED;
     if (last_verdict(t) == VERDICT_APPLIED && t->run.level == t->plan->level) {
-        tally_command(t->tally, c);
+        stats_command(t->stats, c);
     }
     return verdict_is_success(last_verdict(t));
 }
@@ -285,14 +285,14 @@ void rewind_to(struct trial *t, unsigned mark)
 
 /* ---- Trials ---- */
 
-struct trial *trial_open(const struct plan *plan, struct tally *tally)
+struct trial *trial_open(const struct plan *plan, struct stats *stats)
 {
     struct trial *t = malloc(sizeof *t);
 
     assert(t != NULL);
     memset(t, 0, offsetof(struct trial, lines));
     t->plan = plan;
-    t->tally = tally;
+    t->stats = stats;
     t->chance.state = plan->seed;
     t->store = sim_store_new();
     t->run.level = FEATURE_LEVEL_1;
@@ -304,7 +304,7 @@ struct trial *trial_open(const struct plan *plan, struct tally *tally)
 
 struct trial *trial_copy(const struct trial *t, unsigned n_lines)
 {
-    struct trial *copy = trial_open(t->plan, t->tally);
+    struct trial *copy = trial_open(t->plan, t->stats);
 
     bytes_clear(&copy->log);
     bytes_append(&copy->log, t->log.base, t->log.len);
@@ -348,7 +348,7 @@ void expect(struct trial *t, bool holds, const char *claim)
     if (t->unsupported || t->violation_line != 0) {
         return;
     }
-    t->tally->checks++;
+    t->stats->checks++;
     if (!holds) {
         snprintf(t->violation.chars, TEXT_BYTES, "%s", claim);
         t->violation_line = t->n_lines;
@@ -357,6 +357,6 @@ void expect(struct trial *t, bool holds, const char *claim)
 
 bool sometimes(struct trial *t, bool happened, const char *name)
 {
-    tally_case(t->tally, name, happened && !t->unsupported);
+    stats_case(t->stats, name, happened && !t->unsupported);
     return happened;
 }

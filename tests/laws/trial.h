@@ -9,7 +9,7 @@
 #ifndef FLORIN_LAWS_TRIAL_H
 #define FLORIN_LAWS_TRIAL_H
 
-#include "tests/laws/tally.h"
+#include "tests/laws/stats.h"
 #include "tests/model/random.h"
 #include "tests/scenarios/run.h"
 
@@ -41,7 +41,7 @@ struct line {
 
 struct trial {
     const struct plan *plan;
-    struct tally *tally;
+    struct stats *stats;
     struct chance chance;
     const char *currency, *other_currency;
     struct run run; /* the parser's state; run.memory has the machine and the last outcome */
@@ -57,7 +57,7 @@ struct trial {
 
 /* Borrows both arguments until trial_close. A broken machine or a malformed line prints the trial
  * and ends the program. */
-struct trial *trial_open(const struct plan *plan, struct tally *tally);
+struct trial *trial_open(const struct plan *plan, struct stats *stats);
 /* A new trial that has applied the first lines of t, which must reach t's level. */
 struct trial *trial_copy(const struct trial *t, unsigned n_lines);
 void trial_close(struct trial *t);

@@ -65,14 +65,14 @@ struct bonus_flows bonus_flows_of(const struct record *r);
 int64_t bonus_paid_to_player(const struct record *r);
 
 /* A bonus as verification recomputes it from the records so far. All zero before its grant. */
-struct bonus_tally {
+struct bonus_totals {
     enum bonus_state state;
     int64_t value_minor, cap_minor, required_minor, wagered_minor;
 };
 
-/* Advances the tally by the next record of its bonus. Returns NULL if the record's state, value and
- * net bonus postings agree with the tally. Otherwise returns the error. */
-const char *bonus_tally_add(struct bonus_tally *tally, const struct record *r);
+/* Advances the totals by the next record of its bonus. Returns NULL if the record's state, value
+ * and net bonus postings agree with the totals. Otherwise returns the error. */
+const char *bonus_totals_add(struct bonus_totals *totals, const struct record *r);
 
 /* Texts id and campaign, u8 state, u8 exception, then i64 value, amount, won, wagered, required and
  * converted. */

@@ -85,7 +85,7 @@ static void lose_stray(struct split *s, unsigned figures)
 {
     struct trial *whole = s->copies[STRAY];
 
-    s->copies[STRAY] = trial_open(s->t->plan, s->t->tally);
+    s->copies[STRAY] = trial_open(s->t->plan, s->t->stats);
     world_create(s->copies[STRAY]);
     for (unsigned i = 0; i < 2; i++) {
         merge(s);

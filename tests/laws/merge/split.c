@@ -7,7 +7,7 @@
 void open_copies(struct split *s)
 {
     for (enum copy copy = OWNER; copy < COPIES; copy++) {
-        s->copies[copy] = trial_open(s->t->plan, s->t->tally);
+        s->copies[copy] = trial_open(s->t->plan, s->t->stats);
         world_create(s->copies[copy]); /* the same seed gives the same world */
     }
 }

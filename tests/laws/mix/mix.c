@@ -101,7 +101,7 @@ bool mix_send(struct mix *x, const struct message *message)
         return false;
     }
     if (last_verdict(x->trial) == VERDICT_APPLIED) {
-        tally_features(x->trial->tally, features);
+        stats_features(x->trial->stats, features);
     }
     x->has_waited = message->waits || (x->has_waited && message->route == ROUTES);
     for (unsigned i = 0; i < message->bets.n; i++) {

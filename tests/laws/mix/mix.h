@@ -1,6 +1,6 @@
 /* Trials in which the features of the money rules meet. Each seed draws every feature independently
  * of the others, and then sends random messages about the round `r` of the provider `game`. The
- * tally counts the pairs of features that were in force when one of its transactions was applied.
+ * stats count the pairs of features that were in force when one of its transactions was applied.
  */
 #ifndef FLORIN_LAWS_MIX_H
 #define FLORIN_LAWS_MIX_H

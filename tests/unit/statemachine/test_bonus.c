@@ -163,14 +163,14 @@ static void the_audit_finds_a_wrong_bonus_and_a_lost_expiry(void **state)
     expect_audit_error(f, "their expiries");
 }
 
-static void a_tally_rejects_what_does_not_follow_from_the_value(void **state)
+static void the_totals_reject_what_does_not_follow_from_the_value(void **state)
 {
     struct fixture *f = *state;
-    struct bonus_tally granted = {0}, tally;
+    struct bonus_totals granted = {0}, totals;
     struct command bet = money(COMMAND_BET, "demo", "b", "p0", "EUR", 4);
 
     grant(f, 0, 60);
-    assert_null(bonus_tally_add(&granted, &f->outcome.record));
+    assert_null(bonus_totals_add(&granted, &f->outcome.record));
     bet.round = slice_of("r");
     expect_applied(f, bet);
     struct record forged[4] = {f->outcome.record, f->outcome.record, f->outcome.record,
@@ -181,10 +181,10 @@ static void a_tally_rejects_what_does_not_follow_from_the_value(void **state)
     forged[2].postings[0].amount_minor++;
     forged[3].bonus.converted_minor = 1;
     for (size_t i = 0; i < sizeof forged / sizeof *forged; i++) {
-        tally = granted;
-        assert_non_null(bonus_tally_add(&tally, &forged[i]));
+        totals = granted;
+        assert_non_null(bonus_totals_add(&totals, &forged[i]));
     }
-    assert_null(bonus_tally_add(&granted, &f->outcome.record));
+    assert_null(bonus_totals_add(&granted, &f->outcome.record));
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup_level_3, teardown)
@@ -196,7 +196,7 @@ int main(void)
         TEST(bonuses_expire_by_time_and_then_by_grant),
         TEST(a_grant_books_its_players_expiry_first),
         TEST(the_audit_finds_a_wrong_bonus_and_a_lost_expiry),
-        TEST(a_tally_rejects_what_does_not_follow_from_the_value),
+        TEST(the_totals_reject_what_does_not_follow_from_the_value),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

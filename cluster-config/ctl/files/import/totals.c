@@ -71,19 +71,19 @@ static struct totals_currency *currency_of(struct totals *t, const struct player
     return row->currency != NULL && has_balance ? &t->of[row->currency - f->currencies] : NULL;
 }
 
-static struct totals_tally plus(struct totals_tally a, nanos balance)
+static struct subtotal plus(struct subtotal a, nanos balance)
 {
-    return (struct totals_tally){a.sum + balance, a.rows + 1, a.funded + (balance > 0)};
+    return (struct subtotal){a.sum + balance, a.rows + 1, a.funded + (balance > 0)};
 }
 
-static struct totals_tally minus(struct totals_tally a, struct totals_tally b)
+static struct subtotal minus(struct subtotal a, struct subtotal b)
 {
-    return (struct totals_tally){a.sum - b.sum, a.rows - b.rows, a.funded - b.funded};
+    return (struct subtotal){a.sum - b.sum, a.rows - b.rows, a.funded - b.funded};
 }
 
 /* Whether `balance` is within 1% of the sum of the rows `of`, of which at least `funded_min` must
  * have a balance above zero. */
-static bool is_sum(nanos balance, struct totals_tally of, uint64_t funded_min)
+static bool is_sum(nanos balance, struct subtotal of, uint64_t funded_min)
 {
     return of.funded >= funded_min && 100 * balance >= 99 * of.sum && 100 * balance <= 101 * of.sum;
 }
@@ -93,8 +93,8 @@ static bool is_sum(nanos balance, struct totals_tally of, uint64_t funded_min)
  * first or last row, or be unusual. */
 static bool is_suspect(const struct totals_currency *c, nanos balance, bool unusual)
 {
-    struct totals_tally others = minus(c->all, (struct totals_tally){balance, 1, 1});
-    struct totals_tally below = minus(others, c->above);
+    struct subtotal others = minus(c->all, (struct subtotal){balance, 1, 1});
+    struct subtotal below = minus(others, c->above);
     bool last = below.rows == 0, outer = last || c->above.rows == 0;
     bool counts = others.rows >= 2 && balance == (nanos)others.rows * nanos_unit(0);
     bool counts_past_sum = others.rows >= 3 && balance == (nanos)(others.rows - 1) * nanos_unit(0);
@@ -130,7 +130,7 @@ int totals_check(struct totals *t, const struct player_file *f, const struct pla
     c->after_total = suspect;
     c->sum_above |= row->balance > 0 && row->balance == c->above.sum;
     c->above = plus(c->above, row->balance);
-    c->group = unusual ? (struct totals_tally){0} : plus(c->group, row->balance);
+    c->group = unusual ? (struct subtotal){0} : plus(c->group, row->balance);
     return suspect ? fault_set(fault,
                                "line %" PRIu64 ": '%.*s' could be a total or count; remove such "
                                "rows, or set --last-row to player to import them, or to total to "

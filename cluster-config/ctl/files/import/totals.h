@@ -20,7 +20,7 @@ enum { TOTALS_TRAITS = 64 };
 
 /* A set of rows of one currency: the sum of their balances, their number, and how many of them have
  * a balance above zero. */
-struct totals_tally {
+struct subtotal {
     nanos sum;
     uint64_t rows, funded;
 };
@@ -32,8 +32,8 @@ struct totals {
     struct totals_currency {
         /* The currency's rows that have a balance and are no known total: all of them; all but the
          * last; and those above the row being checked. */
-        struct totals_tally all, before_last, above;
-        struct totals_tally group; /* the rows above, since the latest unusual one */
+        struct subtotal all, before_last, above;
+        struct subtotal group; /* the rows above, since the latest unusual one */
         /* Some earlier row is the exact sum of the rows above that row. */
         bool sum_above;
         /* The currency's previous row was a total, or was suspected of being one. */

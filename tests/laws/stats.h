@@ -1,11 +1,11 @@
 /* Counts what the trials did, so that no property passes without testing anything. Zero-initialize;
  * one thread. */
-#ifndef FLORIN_LAWS_TALLY_H
-#define FLORIN_LAWS_TALLY_H
+#ifndef FLORIN_LAWS_STATS_H
+#define FLORIN_LAWS_STATS_H
 
 #include "statemachine/types/command.h"
 
-enum { TALLY_CASES_MAX = 512 };
+enum { STATS_CASES_MAX = 512 };
 
 /* What the trials of mix/ draw. */
 enum feature {
@@ -32,7 +32,7 @@ enum feature {
     FEATURES,
 };
 
-struct tally {
+struct stats {
     uint64_t checks;
     /* What a property has applied. Random history does not count. */
     bool types[UINT8_MAX + 1], payment_events[UINT8_MAX + 1];
@@ -42,20 +42,20 @@ struct tally {
     struct {
         const char *name;
         unsigned times;
-    } cases[TALLY_CASES_MAX];
+    } cases[STATS_CASES_MAX];
 };
 
-void tally_command(struct tally *tally, const struct command *c);
+void stats_command(struct stats *stats, const struct command *c);
 /* `features` has the bit `1 << feature` for each that was in force. */
-void tally_features(struct tally *tally, unsigned features);
+void stats_features(struct stats *stats, unsigned features);
 /* Keeps the pointer `name`. */
-void tally_case(struct tally *tally, const char *name, bool happened);
+void stats_case(struct stats *stats, const char *name, bool happened);
 
 /* Prints each case, money command and possible pair of features that never occurred, and returns
  * their number. */
-unsigned tally_report_gaps(const struct tally *tally);
-void tally_print(const struct tally *tally);
+unsigned stats_report_gaps(const struct stats *stats);
+void stats_print(const struct stats *stats);
 /* Prints nothing unless some features have met. */
-void tally_print_pairs(const struct tally *tally);
+void stats_print_pairs(const struct stats *stats);
 
 #endif

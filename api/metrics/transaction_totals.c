@@ -1,5 +1,5 @@
-/* Adds up transactions; tally.h has the contract. */
-#include "api/metrics/tally.h"
+/* Adds up transactions; transaction_totals.h has the contract. */
+#include "api/metrics/transaction_totals.h"
 
 #include <stdio.h>
 #include <sys/param.h>
@@ -8,7 +8,7 @@
 
 enum { UNPROTECTED_MIN = 5 };
 
-void tally_add(struct tally *sum, const struct tally *part)
+void transaction_totals_add(struct transaction_totals *sum, const struct transaction_totals *part)
 {
     for (int r = 0; r < TRANSACTION_RESULTS; r++) {
         sum->counts[r] += part->counts[r];
@@ -21,7 +21,7 @@ void tally_add(struct tally *sum, const struct tally *part)
     unprotected_add(&sum->unprotected, &part->unprotected);
 }
 
-const char *tally_failure(const struct tally *t, uint64_t now_ms)
+const char *transaction_totals_failure(const struct transaction_totals *t, uint64_t now_ms)
 {
     if (unprotected_count(&t->unprotected, now_ms) >= UNPROTECTED_MIN) {
         return "protection_refused";
@@ -32,20 +32,20 @@ const char *tally_failure(const struct tally *t, uint64_t now_ms)
     return streak_is_failing(&t->streak, t->last_booked_ms, now_ms) ? t->streak.cause : NULL;
 }
 
-void principal_tally_append(const struct principal_tally *p, struct bytes *out)
+void principal_totals_append(const struct principal_totals *p, struct bytes *out)
 {
     text_append(out, slice_of(p->name));
     bytes_append_u8(out, (uint8_t)p->role);
     for (int r = 0; r < TRANSACTION_RESULTS; r++) {
-        bytes_append_u64(out, p->tally.counts[r]);
+        bytes_append_u64(out, p->totals.counts[r]);
     }
-    text_append(out, slice_of(p->tally.failure));
-    bytes_append_u64(out, p->tally.last_booked_ms);
-    unprotected_append(&p->tally.unprotected, out);
-    text_append(out, slice_of(p->tally.streak.cause));
-    bytes_append_u8(out, (uint8_t)p->tally.streak.n);
-    for (unsigned i = 0; i < p->tally.streak.n; i++) {
-        bytes_append_u64(out, p->tally.streak.at_ms[i]);
+    text_append(out, slice_of(p->totals.failure));
+    bytes_append_u64(out, p->totals.last_booked_ms);
+    unprotected_append(&p->totals.unprotected, out);
+    text_append(out, slice_of(p->totals.streak.cause));
+    bytes_append_u8(out, (uint8_t)p->totals.streak.n);
+    for (unsigned i = 0; i < p->totals.streak.n; i++) {
+        bytes_append_u64(out, p->totals.streak.at_ms[i]);
     }
 }
 
@@ -68,7 +68,7 @@ static void streak_take(struct cursor *in, struct streak *s)
     }
 }
 
-bool principal_tally_take(struct cursor *in, struct principal_tally *p)
+bool principal_totals_take(struct cursor *in, struct principal_totals *p)
 {
     id_take(in, p->name, sizeof p->name);
     const unsigned role = cursor_u8(in);
@@ -76,11 +76,11 @@ bool principal_tally_take(struct cursor *in, struct principal_tally *p)
     in->failed |= role != ROLE_PROVIDER && role != ROLE_GATEWAY && role != ROLE_PLATFORM;
     p->role = in->failed ? ROLE_NONE : (enum role)role;
     for (int r = 0; r < TRANSACTION_RESULTS; r++) {
-        p->tally.counts[r] = cursor_u64(in);
+        p->totals.counts[r] = cursor_u64(in);
     }
-    id_take(in, p->tally.failure, sizeof p->tally.failure);
-    p->tally.last_booked_ms = cursor_u64(in);
-    unprotected_take(in, &p->tally.unprotected);
-    streak_take(in, &p->tally.streak);
+    id_take(in, p->totals.failure, sizeof p->totals.failure);
+    p->totals.last_booked_ms = cursor_u64(in);
+    unprotected_take(in, &p->totals.unprotected);
+    streak_take(in, &p->totals.streak);
     return !in->failed;
 }
