@@ -19,7 +19,7 @@
 #include "api/dialect/endpoints.h"
 #include "api/launch/game_cache.h"
 #include "api/metrics/principals.h"
-#include "api/v1/lookups/inquiry.h"
+#include "api/v1/lookups/broadcast.h"
 #include "api/monitor/deputy.h"
 #include "api/monitor/monitor.h"
 #include "api/shard/poller.h"
@@ -383,7 +383,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .game_caches = game_caches_new(&s->api),
         .principal_metrics = principal_metrics_new(),
         .refusals = refusal_log_new(),
-        .inquirer = options->inquirer,
+        .peer_rpc = options->peer_rpc,
         .metrics = metrics_new(mounts_route_count()),
         .limiter = limiter,
         .pace = &s->pace,
@@ -499,7 +499,7 @@ void api_server_reply(const struct api_server *server, struct slice question, st
     if (slice_is(question, DEPUTY_QUESTION)) {
         deputy_offer(&server->api, out);
     } else {
-        inquiry_reply_of_node(&server->api, question, out);
+        broadcast_reply_of_node(&server->api, question, out);
     }
 }
 

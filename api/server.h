@@ -11,7 +11,7 @@
 #include "api/metrics/metrics.h"
 #include "consensus/submit.h"
 #include "api/tls/https.h"
-#include "api/backend/inquirer.h"
+#include "api/backend/peer_rpc.h"
 #include "api/backend/log_feed.h"
 #include "api/backend/phase_view.h"
 #include "api/backend/keyring.h"
@@ -47,7 +47,7 @@ struct api_server_options {
     const struct vault *vault;      /* copied. NULL: no backups and no audits */
     struct log_feed log_feed;       /* all NULL: the log is not served */
     struct sync_watch sync_watch;   /* all NULL: the main loop is asked */
-    struct inquirer inquirer;       /* all NULL: no other member answers */
+    struct peer_rpc peer_rpc;       /* all NULL: no other member answers */
     struct reporter *reporter;      /* borrowed until stop; or NULL */
 };
 
@@ -76,7 +76,7 @@ int api_server_reload(struct api_server *server, const struct https_files *files
 /* Seconds until HTTPS' certificate ends; negative: it has. Not without HTTPS. Any thread. */
 int64_t api_server_valid_s(const struct api_server *server);
 
-/* Appends the reply to another member's question (api/backend/inquirer.h). Any thread. */
+/* Appends the reply to another member's question (api/backend/peer_rpc.h). Any thread. */
 void api_server_reply(const struct api_server *server, struct slice question, struct bytes *out);
 
 /* Valid until the server is stopped. */

@@ -27,7 +27,7 @@ enum room_version {
     ROOM_BIRTH = 3,      /* births.h: something else altogether, */
     ROOM_AGE = 4,        /* and this, too */
     ROOM_LEVEL = 5,      /* replica_level.c: the sender's version and highest feature level */
-    ROOM_QUESTION = 6,   /* node/tasks/inquiries.h: a question of the API, */
+    ROOM_QUESTION = 6,   /* node/tasks/peer_calls.h: a question of the API, */
     ROOM_REPLY = 7,      /* and its reply */
     ROOM_READ_PROBE = 8, /* driver_read.c: a leader asks whether it still leads, */
     ROOM_READ_ECHO = 9,  /* and is told that it does */

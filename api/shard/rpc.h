@@ -32,7 +32,7 @@ enum rpc_method {
     RPC_TICKET = 1,   /* body: the ticket's input. Data: u8 result, then the ticket's output */
     RPC_IDENTIFY = 2, /* no body. Data: the node's cluster_id */
     RPC_RELAY = 3,    /* see api/request/relay.h */
-    RPC_REFUSALS = 4, /* body: a question. See api/v1/lookups/inquiry.h */
+    RPC_REFUSALS = 4, /* body: a question. See api/v1/lookups/broadcast.h */
     RPC_GAMES = 5,    /* see api/launch/game_peers.h; also within an unsharded cluster */
     RPC_REPORTS = 6,  /* no body; to a deputy. Data: its report database */
 };

@@ -16,7 +16,7 @@
 #include "node/tasks/disk_watch.h"
 #include "node/tasks/genesis.h"
 #include "node/tasks/initial_level.h"
-#include "node/tasks/inquiries.h"
+#include "node/tasks/peer_calls.h"
 #include "node/tasks/phase_keeper.h"
 #include "node/tasks/log_server.h"
 #include "node/tasks/scrubber.h"
@@ -86,7 +86,7 @@ struct node {
 
     struct node_vault *vault; /* lets workers look at the machine */
     struct log_server *log_server;
-    struct inquiries *inquiries;
+    struct peer_calls *peer_calls;
     struct reconciler reconciler;
     struct read_model *reports; /* NULL: turned off */
     struct room room;

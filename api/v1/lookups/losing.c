@@ -4,7 +4,7 @@
 
 #include "api/request/parameters.h"
 #include "api/v1/lookups/handlers.h"
-#include "api/v1/lookups/inquiry.h"
+#include "api/v1/lookups/broadcast.h"
 #include "api/v1/render.h"
 #include "statemachine/types/texts.h"
 
@@ -62,7 +62,7 @@ static void write_found(struct exchange *x, const struct found *found)
     writer_put_string(&x->w, "provider", l->provider);
     writer_put_string(&x->w, "currency", l->currency);
     writer_put_given(&x->w, "game", slice_of(l->game));
-    inquiry_write_place(x, found->shard, 0);
+    broadcast_write_place(x, found->shard, 0);
     render_put_money(&x->w, "loss", l->loss_minor, l->scale);
     writer_close_map(&x->w);
 }
@@ -70,14 +70,14 @@ static void write_found(struct exchange *x, const struct found *found)
 int handle_losing(struct exchange *x)
 {
     struct bytes list = {0};
-    struct inquiry inquiry = {slice_of(LOSING_QUESTION), take_answer, .context = &list};
+    struct broadcast broadcast = {slice_of(LOSING_QUESTION), take_answer, .context = &list};
 
     if (parameters_read(x, NULL, 0) != 0) {
         return -1;
     }
     writer_open_map(&x->w);
-    inquiry_run(x, &inquiry);
-    inquiry_release(&inquiry);
+    broadcast_run(x, &broadcast);
+    broadcast_release(&broadcast);
     writer_key(&x->w, "losing");
     writer_open_list(&x->w);
     for (size_t i = 0; i < found_count(&list); i++) {

@@ -18,7 +18,7 @@
 
 #include "api/request/parameters.h"
 #include "api/request/submit.h"
-#include "api/v1/lookups/inquiry.h"
+#include "api/v1/lookups/broadcast.h"
 #include "api/v1/render.h"
 
 enum { LIMIT_DEFAULT = 100 };
@@ -124,7 +124,7 @@ static void write_refusal(struct exchange *x, const struct found *found)
     render_put_time(w, "at", r->at_ms);
     writer_put_text(w, "request_id", r->request_id);
     writer_put_text(w, "from", r->from);
-    inquiry_write_place(x, found->shard, found->node);
+    broadcast_write_place(x, found->shard, found->node);
     writer_close_map(w);
 }
 
@@ -157,17 +157,17 @@ uint64_t refusals_write(struct exchange *x, struct refusal_filter filter, bool *
 
     filter.id = refusal_clip(filter.id);
     refusal_filter_encode(&filter, &question);
-    struct inquiry inquiry = {slice_of_bytes(&question), take_answer, .context = &found};
+    struct broadcast broadcast = {slice_of_bytes(&question), take_answer, .context = &found};
 
-    inquiry_run(x, &inquiry);
+    broadcast_run(x, &broadcast);
     writer_key(&x->w, "requests");
     writer_open_list(&x->w);
     *more |= write_found(x, &found, limit);
     writer_close_list(&x->w);
-    inquiry_release(&inquiry);
+    broadcast_release(&broadcast);
     bytes_release(&question);
     bytes_release(&found);
-    return inquiry.started_ms;
+    return broadcast.started_ms;
 }
 
 static int check_principal(struct exchange *x, enum ticket_kind kind, enum role role)

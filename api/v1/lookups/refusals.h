@@ -2,7 +2,7 @@
  * entry. A listed request that timed out may still have been applied.
  *
  * Each node keeps its own refusals in memory (api/metrics/refusal_log.h), and a sender may have
- * reached any node. So this module asks every node (inquiry.h), and merges the repeats of one
+ * reached any node. So this module asks every node (broadcast.h), and merges the repeats of one
  * request. Worker threads. */
 #ifndef FLORIN_LOOKUPS_REFUSALS_H
 #define FLORIN_LOOKUPS_REFUSALS_H

@@ -29,7 +29,7 @@ static bool find_deputy(uint64_t applied_seq, struct deputy *deputy)
     const struct api api = {.gate = gate_new(&(struct gate_options){0}),
                             .shards = api_server_api(server)->shards,
                             .reports = &behind,
-                            .inquirer.ask = ask_server};
+                            .peer_rpc.ask = ask_server};
 
     gate_publish(api.gate, &(struct gate_view){.applied_seq = applied_seq});
     bool found = deputy_find(&api, deputy);

@@ -1,4 +1,4 @@
-/* Implements api/backend/inquirer.h: carries a worker's question to other members of the cluster,
+/* Implements api/backend/peer_rpc.h: carries a worker's question to other members of the cluster,
  * and their replies back.
  *
  * The worker lists its question, wakes the main loop and waits. The main loop sends the question
@@ -7,34 +7,35 @@
  *
  * Questions and replies are frames of the kind FRAME_ROOM: u8 ROOM_QUESTION or ROOM_REPLY, u64 the
  * question's number, and the body. Loop thread, unless noted. */
-#ifndef FLORIN_INQUIRIES_H
-#define FLORIN_INQUIRIES_H
+#ifndef FLORIN_PEER_CALLS_H
+#define FLORIN_PEER_CALLS_H
 
-#include "api/backend/inquirer.h"
+#include "api/backend/peer_rpc.h"
 #include "consensus/transport.h"
 
-struct inquiries_options {
+struct peer_calls_options {
     struct transport transport;
     /* Must differ from run to run, so that a late reply to an earlier run matches no question. */
     uint64_t first_number;
-    void (*wake)(void *context); /* any thread: inquiries_send has work */
+    void (*wake)(void *context); /* any thread: peer_calls_send has work */
     /* Appends this node's reply to `out`. */
     void (*reply)(void *context, struct slice question, struct bytes *out);
     void *context;
 };
 
-struct inquiries;
+struct peer_calls;
 
-struct inquiries *inquiries_new(const struct inquiries_options *options);
+struct peer_calls *peer_calls_new(const struct peer_calls_options *options);
 /* No worker may still be waiting for replies. */
-void inquiries_free(struct inquiries *all);
+void peer_calls_free(struct peer_calls *all);
 
-struct inquirer inquiries_inquirer(struct inquiries *all);
+struct peer_rpc peer_calls_rpc(struct peer_calls *all);
 
 /* Sends the questions that workers have listed since the last call. */
-void inquiries_send(struct inquiries *all);
+void peer_calls_send(struct peer_calls *all);
 /* Answers a peer's question, or gives its reply to the waiting worker. Returns false if the frame
  * is neither, and so belongs to another module. */
-bool inquiries_take(struct inquiries *all, uint64_t peer, enum frame_kind kind, struct slice frame);
+bool peer_calls_take(struct peer_calls *all, uint64_t peer, enum frame_kind kind,
+                     struct slice frame);
 
 #endif

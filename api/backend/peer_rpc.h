@@ -1,8 +1,8 @@
 /* Asks other members of this node's cluster a question over the peer connections. node/ implements
  * this interface for api/. Each member replies with api_server_reply. No leader is needed, and the
  * Raft log is not involved. */
-#ifndef FLORIN_INQUIRER_H
-#define FLORIN_INQUIRER_H
+#ifndef FLORIN_PEER_RPC_H
+#define FLORIN_PEER_RPC_H
 
 #include "statemachine/base/bytes.h"
 
@@ -12,7 +12,7 @@ struct member_reply {
     struct bytes body;
 };
 
-struct inquirer {
+struct peer_rpc {
     void *impl;
     /* Worker threads. Returns when all have replied or proved unreachable, or after timeout_ms. */
     void (*ask)(void *impl, struct slice question, struct member_reply *replies, size_t n,

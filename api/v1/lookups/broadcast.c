@@ -1,9 +1,9 @@
-/* Asks every node a question; inquiry.h has the contract.
+/* Asks every node a question; broadcast.h has the contract.
  *
  * The node that got the request asks its own cluster over the peer connections, and one node of
  * each other shard, which asks its cluster in turn. That needs no leader. A member whose release is
  * too old to be asked is listed as unanswered. */
-#include "api/v1/lookups/inquiry.h"
+#include "api/v1/lookups/broadcast.h"
 
 #include <sys/param.h>
 
@@ -21,7 +21,7 @@
 /* The waits are short, because a node that hangs delays every search by that long. */
 enum { MEMBER_WAIT_MS = 1000, SHARD_WAIT_MS = 2000 };
 
-void inquiry_reply_of_node(const struct api *api, struct slice question, struct bytes *out)
+void broadcast_reply_of_node(const struct api *api, struct slice question, struct bytes *out)
 {
     bytes_append_u64(out, api->started_ms);
     if (slice_is(question, TOTALS_QUESTION)) {
@@ -48,11 +48,12 @@ static struct shard_call short_call(const struct exchange *x, struct problem *pr
                                .problem = problem};
 }
 
-void inquiry_replies_of_cluster(const struct exchange *x, struct slice question, struct bytes *out)
+void broadcast_replies_of_cluster(const struct exchange *x, struct slice question,
+                                  struct bytes *out)
 {
     struct member_reply replies[STATUS_MEMBERS_MAX + 1] = {0};
     struct shard_call call = short_call(x, &(struct problem){0});
-    const struct inquirer *inquirer = &x->api->inquirer;
+    const struct peer_rpc *peer_rpc = &x->api->peer_rpc;
     struct cluster_status status;
     size_t n = 0;
 
@@ -70,12 +71,12 @@ void inquiry_replies_of_cluster(const struct exchange *x, struct slice question,
             frame_append(out, "", 0);
         }
     }
-    if (n > 0 && inquirer->ask != NULL) {
-        inquirer->ask(inquirer->impl, question, replies, n,
+    if (n > 0 && peer_rpc->ask != NULL) {
+        peer_rpc->ask(peer_rpc->impl, question, replies, n,
                       MIN(shard_call_left_ms(&call), MEMBER_WAIT_MS));
     }
     replies[n].id = status.node_id;
-    inquiry_reply_of_node(x->api, question, &replies[n].body);
+    broadcast_reply_of_node(x->api, question, &replies[n].body);
     for (size_t i = 0; i <= n; i++) {
         bytes_append_u64(out, replies[i].id);
         frame_append(out, replies[i].body.base, replies[i].body.len);
@@ -85,7 +86,7 @@ void inquiry_replies_of_cluster(const struct exchange *x, struct slice question,
 
 struct asking {
     const struct exchange *x;
-    struct inquiry *inquiry;
+    struct broadcast *broadcast;
 };
 
 static bool receive(void *context, struct slice data)
@@ -100,19 +101,19 @@ static int ask_shard(struct shard_call *call, unsigned shard, void *context)
 {
     const struct asking *a = context;
     struct rpc_call rpc = {.header.method = RPC_REFUSALS,
-                           .body = a->inquiry->question,
+                           .body = a->broadcast->question,
                            .long_running = true,
                            .receive = receive,
-                           .context = &a->inquiry->replies[shard]};
+                           .context = &a->broadcast->replies[shard]};
 
     if (call->topology == NULL || shard == call->topology->self) {
-        inquiry_replies_of_cluster(a->x, rpc.body, &a->inquiry->replies[shard]);
+        broadcast_replies_of_cluster(a->x, rpc.body, &a->broadcast->replies[shard]);
         return 0;
     }
     return shard_rpc(call, shard, &rpc, false);
 }
 
-void inquiry_write_place(struct exchange *x, unsigned shard, uint64_t node)
+void broadcast_write_place(struct exchange *x, unsigned shard, uint64_t node)
 {
     writer_put_given(&x->w, "shard", routing_shard_name(x, shard));
     if (node != 0) {
@@ -123,14 +124,14 @@ void inquiry_write_place(struct exchange *x, unsigned shard, uint64_t node)
 static void write_unanswered(struct exchange *x, unsigned shard, uint64_t node)
 {
     writer_open_map(&x->w);
-    inquiry_write_place(x, shard, node);
+    broadcast_write_place(x, shard, node);
     writer_close_map(&x->w);
 }
 
 /* Passes on the answers of the shard's nodes, and writes an element for each that is missing. */
-static void read_shard(struct exchange *x, struct inquiry *inquiry, unsigned shard)
+static void read_shard(struct exchange *x, struct broadcast *broadcast, unsigned shard)
 {
-    struct cursor nodes = cursor_of(inquiry->replies[shard].base, inquiry->replies[shard].len);
+    struct cursor nodes = cursor_of(broadcast->replies[shard].base, broadcast->replies[shard].len);
     struct slice reply;
     uint64_t node;
 
@@ -141,30 +142,30 @@ static void read_shard(struct exchange *x, struct inquiry *inquiry, unsigned sha
         struct cursor in = cursor_of(reply.base, reply.len);
         uint64_t started_ms = cursor_u64(&in);
 
-        if (in.failed || !inquiry->take(inquiry->context, shard, node, in)) {
+        if (in.failed || !broadcast->take(broadcast->context, shard, node, in)) {
             write_unanswered(x, shard, node);
         }
-        inquiry->started_ms = MAX(inquiry->started_ms, started_ms);
+        broadcast->started_ms = MAX(broadcast->started_ms, started_ms);
     }
 }
 
-void inquiry_run(struct exchange *x, struct inquiry *inquiry)
+void broadcast_run(struct exchange *x, struct broadcast *broadcast)
 {
     struct shard_call call = short_call(x, &(struct problem){0});
 
     shards_fan_out(&call, x->topology == NULL ? SHARD_BIT(SHARD_HOME) : shards_all(x->topology),
-                   ask_shard, &(struct asking){x, inquiry});
+                   ask_shard, &(struct asking){x, broadcast});
     writer_key(&x->w, "unanswered");
     writer_open_list(&x->w);
     for (unsigned shard = SHARD_HOME; shard <= routing_shard_count(x); shard++) {
-        read_shard(x, inquiry, shard);
+        read_shard(x, broadcast, shard);
     }
     writer_close_list(&x->w);
 }
 
-void inquiry_release(struct inquiry *inquiry)
+void broadcast_release(struct broadcast *broadcast)
 {
     for (size_t shard = 0; shard <= SHARDS_MAX; shard++) {
-        bytes_release(&inquiry->replies[shard]);
+        bytes_release(&broadcast->replies[shard]);
     }
 }

@@ -8,7 +8,7 @@
  * A worker waits until the members that it asked have replied, or its time is up. It does not wait
  * for a member to which the question could not be sent. A late reply is dropped, and so is one that
  * exceeds a frame. The callback `reply` runs on the main loop, and so must be brief. */
-#include "node/tasks/inquiries.h"
+#include "node/tasks/peer_calls.h"
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -19,27 +19,27 @@
 
 /* One question. It lives on the stack of the worker that asks, and is in the list only while that
  * worker waits. */
-struct inquiry {
+struct peer_call {
     uint64_t number;
     struct slice question;
     struct member_reply *replies;
     size_t n, awaited;
     bool sent;
-    struct inquiry *next;
+    struct peer_call *next;
 };
 
-struct inquiries {
-    struct inquiries_options options;
+struct peer_calls {
+    struct peer_calls_options options;
     atomic_bool has_unsent;
-    pthread_mutex_t lock; /* guards the rest, and the listed inquiries */
+    pthread_mutex_t lock; /* guards the rest, and the listed calls */
     pthread_cond_t changed;
     uint64_t number;
-    struct inquiry *first;
+    struct peer_call *first;
 };
 
-struct inquiries *inquiries_new(const struct inquiries_options *options)
+struct peer_calls *peer_calls_new(const struct peer_calls_options *options)
 {
-    struct inquiries *all = xcalloc(1, sizeof *all);
+    struct peer_calls *all = xcalloc(1, sizeof *all);
 
     all->options = *options;
     all->number = options->first_number;
@@ -48,7 +48,7 @@ struct inquiries *inquiries_new(const struct inquiries_options *options)
     return all;
 }
 
-void inquiries_free(struct inquiries *all)
+void peer_calls_free(struct peer_calls *all)
 {
     pthread_cond_destroy(&all->changed);
     pthread_mutex_destroy(&all->lock);
@@ -58,12 +58,12 @@ void inquiries_free(struct inquiries *all)
 static void ask(void *impl, struct slice question, struct member_reply *replies, size_t n,
                 unsigned timeout_ms)
 {
-    struct inquiries *all = impl;
+    struct peer_calls *all = impl;
     const struct timespec until = monotonic_in_ms(timeout_ms);
 
     pthread_mutex_lock(&all->lock);
-    struct inquiry own = {all->number++, question, replies, n, n, .next = all->first};
-    struct inquiry **link = &all->first;
+    struct peer_call own = {all->number++, question, replies, n, n, .next = all->first};
+    struct peer_call **link = &all->first;
 
     all->first = &own;
     atomic_store(&all->has_unsent, true);
@@ -77,12 +77,12 @@ static void ask(void *impl, struct slice question, struct member_reply *replies,
     pthread_mutex_unlock(&all->lock);
 }
 
-struct inquirer inquiries_inquirer(struct inquiries *all)
+struct peer_rpc peer_calls_rpc(struct peer_calls *all)
 {
-    return (struct inquirer){all, ask};
+    return (struct peer_rpc){all, ask};
 }
 
-static bool send_frame(const struct inquiries *all, uint64_t peer, const struct bytes *frame)
+static bool send_frame(const struct peer_calls *all, uint64_t peer, const struct bytes *frame)
 {
     const struct transport *t = &all->options.transport;
 
@@ -90,37 +90,37 @@ static bool send_frame(const struct inquiries *all, uint64_t peer, const struct 
            t->send(t->impl, peer, FRAME_ROOM, slice_of_bytes(frame));
 }
 
-static void send_question(const struct inquiries *all, struct inquiry *inquiry)
+static void send_question(const struct peer_calls *all, struct peer_call *call)
 {
     struct bytes frame = {0};
 
     bytes_append_u8(&frame, ROOM_QUESTION);
-    bytes_append_u64(&frame, inquiry->number);
-    bytes_append(&frame, inquiry->question.base, inquiry->question.len);
-    for (size_t i = 0; i < inquiry->n; i++) {
-        inquiry->awaited -= !send_frame(all, inquiry->replies[i].id, &frame);
+    bytes_append_u64(&frame, call->number);
+    bytes_append(&frame, call->question.base, call->question.len);
+    for (size_t i = 0; i < call->n; i++) {
+        call->awaited -= !send_frame(all, call->replies[i].id, &frame);
     }
-    inquiry->sent = true;
+    call->sent = true;
     bytes_release(&frame);
 }
 
-void inquiries_send(struct inquiries *all)
+void peer_calls_send(struct peer_calls *all)
 {
     if (!atomic_load(&all->has_unsent)) {
         return;
     }
     pthread_mutex_lock(&all->lock);
     atomic_store(&all->has_unsent, false);
-    for (struct inquiry *inquiry = all->first; inquiry != NULL; inquiry = inquiry->next) {
-        if (!inquiry->sent) {
-            send_question(all, inquiry);
+    for (struct peer_call *call = all->first; call != NULL; call = call->next) {
+        if (!call->sent) {
+            send_question(all, call);
         }
     }
     pthread_cond_broadcast(&all->changed);
     pthread_mutex_unlock(&all->lock);
 }
 
-static void answer(const struct inquiries *all, uint64_t peer, uint64_t number, struct slice body)
+static void answer(const struct peer_calls *all, uint64_t peer, uint64_t number, struct slice body)
 {
     struct bytes frame = {0};
 
@@ -131,17 +131,17 @@ static void answer(const struct inquiries *all, uint64_t peer, uint64_t number, 
     bytes_release(&frame);
 }
 
-static void take_reply(struct inquiries *all, uint64_t peer, uint64_t number, struct slice body)
+static void take_reply(struct peer_calls *all, uint64_t peer, uint64_t number, struct slice body)
 {
     pthread_mutex_lock(&all->lock);
-    for (struct inquiry *inquiry = all->first; inquiry != NULL; inquiry = inquiry->next) {
-        for (size_t i = 0; inquiry->number == number && i < inquiry->n; i++) {
-            struct member_reply *reply = &inquiry->replies[i];
+    for (struct peer_call *call = all->first; call != NULL; call = call->next) {
+        for (size_t i = 0; call->number == number && i < call->n; i++) {
+            struct member_reply *reply = &call->replies[i];
 
             if (reply->id == peer && !reply->answered) {
                 reply->answered = true;
                 bytes_append(&reply->body, body.base, body.len);
-                inquiry->awaited--;
+                call->awaited--;
             }
         }
     }
@@ -149,7 +149,8 @@ static void take_reply(struct inquiries *all, uint64_t peer, uint64_t number, st
     pthread_mutex_unlock(&all->lock);
 }
 
-bool inquiries_take(struct inquiries *all, uint64_t peer, enum frame_kind kind, struct slice frame)
+bool peer_calls_take(struct peer_calls *all, uint64_t peer, enum frame_kind kind,
+                     struct slice frame)
 {
     if (kind != FRAME_ROOM) {
         return false;
