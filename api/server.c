@@ -20,7 +20,7 @@
 #include "api/launch/game_cache.h"
 #include "api/metrics/principals.h"
 #include "api/v1/lookups/broadcast.h"
-#include "api/monitor/deputy.h"
+#include "api/monitor/report_peer.h"
 #include "api/monitor/monitor.h"
 #include "api/shard/poller.h"
 #include "consensus/os/system_clock.h"
@@ -496,8 +496,8 @@ int64_t api_server_valid_s(const struct api_server *server)
 
 void api_server_reply(const struct api_server *server, struct slice question, struct bytes *out)
 {
-    if (slice_is(question, DEPUTY_QUESTION)) {
-        deputy_offer(&server->api, out);
+    if (slice_is(question, REPORT_PEER_QUESTION)) {
+        report_peer_offer(&server->api, out);
     } else {
         broadcast_reply_of_node(&server->api, question, out);
     }

@@ -9,7 +9,8 @@
  * address cannot apply a command to another ledger. The header expires after a minute, and a replay
  * within that time acts like a retry. RPC_GAMES is exempt from the checks of name and time, because
  * a game list belongs to no shard: any node with the secret box key may ask for one. A call to a
- * deputy (api/monitor/deputy.h) is checked by a secret of that node instead of by name. */
+ * report peer (api/monitor/report_peer.h) is checked by a secret of that node instead of by name.
+ */
 #include "api/shard/rpc.h"
 
 #include "statemachine/types/texts.h"

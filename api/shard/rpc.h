@@ -34,7 +34,7 @@ enum rpc_method {
     RPC_RELAY = 3,    /* see api/request/relay.h */
     RPC_REFUSALS = 4, /* body: a question. See api/v1/lookups/broadcast.h */
     RPC_GAMES = 5,    /* see api/launch/game_peers.h; also within an unsharded cluster */
-    RPC_REPORTS = 6,  /* no body; to a deputy. Data: its report database */
+    RPC_REPORTS = 6,  /* no body; to a report peer. Data: its report database */
 };
 
 enum rpc_flag {

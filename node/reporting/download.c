@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "api/monitor/deputy.h"
+#include "api/monitor/report_peer.h"
 #include "consensus/os/system_clock.h"
 #include "node/os/folders.h"
 #include "node/reporting/database/database.h"
@@ -51,7 +51,7 @@ int read_model_download(struct read_model *model, const char *directory, struct 
         return fault_set(fault, "cannot create %s: %s", path, strerror(errno));
     }
     pthread_mutex_lock(&model->api_lock);
-    int rc = model->api == NULL ? 0 : deputy_fetch_copy(model->api, &rpc);
+    int rc = model->api == NULL ? 0 : report_peer_fetch_copy(model->api, &rpc);
 
     pthread_mutex_unlock(&model->api_lock);
     fclose(d.file);

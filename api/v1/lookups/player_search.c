@@ -14,7 +14,7 @@
 #include <sys/param.h>
 
 #include "api/backend/player_finder.h"
-#include "api/monitor/deputy.h"
+#include "api/monitor/report_peer.h"
 #include "api/request/relay.h"
 #include "statemachine/types/texts.h"
 
@@ -72,10 +72,10 @@ static bool receive_part(void *part, struct slice frame)
 static void read_own_part(const struct exchange *x, const struct player_query *query,
                           struct bytes *part)
 {
-    struct deputy deputy;
+    struct report_peer report_peer;
 
-    if (deputy_find_for(x, &deputy) &&
-        deputy_relay(x, &deputy, (struct rpc_cancel){0}, receive_part, part) == 0 &&
+    if (report_peer_find_for(x, &report_peer) &&
+        report_peer_relay(x, &report_peer, (struct rpc_cancel){0}, receive_part, part) == 0 &&
         part->len > 0) {
         return;
     }
@@ -92,7 +92,7 @@ int player_search_answer_shard(struct listing *l, struct slice text)
 
     /* Another member's read model is current and this node's is not, so the caller is to try its
      * next endpoint. */
-    if (l->x->api->reports != NULL && deputy_find(l->x->api, &(struct deputy){0})) {
+    if (l->x->api->reports != NULL && report_peer_find(l->x->api, &(struct report_peer){0})) {
         return problem_set(&l->x->problem, PROBLEM_REPORT_NOT_READY, "its search is behind");
     }
     if (prepare_query(l, text, &query) != 0) {

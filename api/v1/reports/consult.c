@@ -1,8 +1,8 @@
 /* Reads one shard's report for another handler; consult.h has the contract.
  *
  * The rows come from where GET /v1/reports/{name} gets them (handler.c): this node's read
- * model, a deputy, or a node of the other shard. That code takes the request from an exchange, so
- * it gets a copy of the caller's, which asks for the report and writes no response. */
+ * model, a report peer, or a node of the other shard. That code takes the request from an exchange,
+ * so it gets a copy of the caller's, which asks for the report and writes no response. */
 #include "api/v1/reports/consult.h"
 
 #include <ctype.h>
@@ -60,16 +60,16 @@ static enum consultation read_rows(struct report_run *run, unsigned shard,
 {
     const bool is_own = shard == SHARD_LOCAL || shard == report_own_shard(run);
 
-    run->has_deputy = is_own && deputy_find(run->x->api, &run->deputy);
-    if (is_own && !run->has_deputy && run->backend == NULL) {
-        return run->deputy.expected ? CONSULT_FAILED : CONSULT_NO_REPORT;
+    run->has_report_peer = is_own && report_peer_find(run->x->api, &run->report_peer);
+    if (is_own && !run->has_report_peer && run->backend == NULL) {
+        return run->report_peer.expected ? CONSULT_FAILED : CONSULT_NO_REPORT;
     }
-    if ((!is_own || run->has_deputy) &&
+    if ((!is_own || run->has_report_peer) &&
         report_fetch_part(run, is_own ? report_own_shard(run) : shard) != 0) {
         return CONSULT_FAILED;
     }
-    const int rc = is_own && !run->has_deputy ? read_own_model(run, table)
-                                              : report_merge_parts(run, add_row, table);
+    const int rc = is_own && !run->has_report_peer ? read_own_model(run, table)
+                                                   : report_merge_parts(run, add_row, table);
 
     report_table_finish(table);
     return rc == 0 ? CONSULTED : CONSULT_FAILED;

@@ -63,7 +63,7 @@ void report_check_segments(struct report_run *run, struct report_request *reques
     uint64_t *own = run->unknown_segments[report_own_shard(run)];
     char value[40];
 
-    for (int i = 0; i < SEGMENT_LISTS && !run->has_deputy; i++) {
+    for (int i = 0; i < SEGMENT_LISTS && !run->has_report_peer; i++) {
         own[i] = find_unknown(run, lists[i]);
     }
     if (run->x->relayed) {

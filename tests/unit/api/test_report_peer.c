@@ -1,8 +1,9 @@
-/* Whom a node takes as its deputy, and what a deputy's secret admits. One server plays both. */
+/* Whom a node takes as its report peer, and what a report peer's secret admits. One server plays
+ * both. */
 #include "tests/unit/support/api_backend.h"
 
 #include "api/backend/reports.h"
-#include "api/monitor/deputy.h"
+#include "api/monitor/report_peer.h"
 #include "api/request/relay.h"
 #include "consensus/os/system_clock.h"
 
@@ -24,7 +25,7 @@ static void ask_server(void *impl, struct slice question, struct member_reply *r
     api_server_reply(server, question, &replies->body);
 }
 
-static bool find_deputy(uint64_t applied_seq, struct deputy *deputy)
+static bool find_report_peer(uint64_t applied_seq, struct report_peer *report_peer)
 {
     const struct api api = {.gate = gate_new(&(struct gate_options){0}),
                             .shards = api_server_api(server)->shards,
@@ -32,18 +33,19 @@ static bool find_deputy(uint64_t applied_seq, struct deputy *deputy)
                             .peer_rpc.ask = ask_server};
 
     gate_publish(api.gate, &(struct gate_view){.applied_seq = applied_seq});
-    bool found = deputy_find(&api, deputy);
+    bool found = report_peer_find(&api, report_peer);
 
     gate_free(api.gate);
-    snprintf(deputy->urls, sizeof deputy->urls, "http://127.0.0.1:%u", api_server_port(server));
+    snprintf(report_peer->urls, sizeof report_peer->urls, "http://127.0.0.1:%u",
+             api_server_port(server));
     return found;
 }
 
-static void a_member_that_lacks_the_ledger_is_no_deputy(void **state)
+static void a_member_that_lacks_the_ledger_is_no_report_peer(void **state)
 {
     (void)state;
-    assert_true(find_deputy(1000, &(struct deputy){0}));
-    assert_false(find_deputy(1000000, &(struct deputy){0}));
+    assert_true(find_report_peer(1000, &(struct report_peer){0}));
+    assert_false(find_report_peer(1000000, &(struct report_peer){0}));
 }
 
 static bool discard(void *context, struct slice data)
@@ -53,8 +55,8 @@ static bool discard(void *context, struct slice data)
 }
 
 /* `refusal` is part of the error, or NULL if the call is admitted. */
-static void expect(const struct deputy *deputy, enum rpc_method rpc_method, const char *method,
-                   const char *path, const char *refusal)
+static void expect(const struct report_peer *report_peer, enum rpc_method rpc_method,
+                   const char *method, const char *path, const char *refusal)
 {
     const struct exchange x = {
         .method = method, .path = path, .query = "limit=x", .who.role = ROLE_OPERATOR};
@@ -63,14 +65,14 @@ static void expect(const struct deputy *deputy, enum rpc_method rpc_method, cons
     relay_encode(&x, &body);
     struct rpc_call rpc = {.pool = RPC_POOL_PROBES,
                            .in_flight_max = 1,
-                           .endpoints = slice_of(deputy->urls),
+                           .endpoints = slice_of(report_peer->urls),
                            .header = {rpc_method, .request_id = slice_of("test")},
                            .body = slice_of_bytes(&body),
                            .deadline_us = time_steady_us() + 60000000,
                            .long_running = true,
                            .receive = discard};
 
-    memcpy(rpc.header.secret, deputy->secret, sizeof deputy->secret);
+    memcpy(rpc.header.secret, report_peer->secret, sizeof report_peer->secret);
     bool done = rpc_client_call(api_server_api(server)->shards->client, &rpc) == RPC_DONE;
 
     bytes_release(&body);
@@ -81,19 +83,19 @@ static void expect(const struct deputy *deputy, enum rpc_method rpc_method, cons
 
 static void the_secret_admits_only_reports_and_searches(void **state)
 {
-    struct deputy deputy;
+    struct report_peer report_peer;
 
     (void)state;
-    assert_true(find_deputy(0, &deputy));
-    expect(&deputy, RPC_RELAY, "GET", "/v1/reports/ggr", NULL);
-    expect(&deputy, RPC_RELAY, "GET", "/v1/search", NULL);
-    expect(&deputy, RPC_RELAY, "POST", "/v1/reports/ggr", "cannot decode");
-    expect(&deputy, RPC_RELAY, "GET", "/v1/keys", "cannot decode");
-    expect(&deputy, RPC_TICKET, "", "", RPC_NOT_A_SHARD_TEXT);
-    expect(&deputy, RPC_REFUSALS, "", "", RPC_NOT_A_SHARD_TEXT);
-    deputy.secret[0] ^= 1;
-    expect(&deputy, RPC_RELAY, "GET", "/v1/reports/ggr", RPC_NOT_A_SHARD_TEXT);
-    expect(&deputy, RPC_REPORTS, "", "", "no such offer");
+    assert_true(find_report_peer(0, &report_peer));
+    expect(&report_peer, RPC_RELAY, "GET", "/v1/reports/ggr", NULL);
+    expect(&report_peer, RPC_RELAY, "GET", "/v1/search", NULL);
+    expect(&report_peer, RPC_RELAY, "POST", "/v1/reports/ggr", "cannot decode");
+    expect(&report_peer, RPC_RELAY, "GET", "/v1/keys", "cannot decode");
+    expect(&report_peer, RPC_TICKET, "", "", RPC_NOT_A_SHARD_TEXT);
+    expect(&report_peer, RPC_REFUSALS, "", "", RPC_NOT_A_SHARD_TEXT);
+    report_peer.secret[0] ^= 1;
+    expect(&report_peer, RPC_RELAY, "GET", "/v1/reports/ggr", RPC_NOT_A_SHARD_TEXT);
+    expect(&report_peer, RPC_REPORTS, "", "", "no such offer");
 }
 
 static int start(void **state)
@@ -125,7 +127,7 @@ static int stop(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_member_that_lacks_the_ledger_is_no_deputy),
+        cmocka_unit_test(a_member_that_lacks_the_ledger_is_no_report_peer),
         cmocka_unit_test(the_secret_admits_only_reports_and_searches),
     };
 
