@@ -246,25 +246,25 @@ int archiver_upload(const struct archiver *a, const struct archive_file *file, s
  * Only the base job calls this. */
 int archiver_find_gap(struct archiver *a, const struct archive_file *base, struct fault *fault);
 
-/* --- mend.c; only the base job calls these, and only with settings->remote --- */
+/* --- repair.c; only the base job calls these, and only with settings->remote --- */
 
-enum mend_result {
-    MEND_WHOLE, /* the remote has the files */
-    MEND_LOST,  /* it lacks some, and archiver_hole says so */
+enum repair_result {
+    REPAIR_WHOLE, /* the remote has the files */
+    REPAIR_LOST,  /* it lacks some, and archiver_hole says so */
     /* With the fault: */
-    MEND_NOT_LISTED,
-    MEND_FAILED,
+    REPAIR_NOT_LISTED,
+    REPAIR_FAILED,
 };
 
 /* Looks on the remote for the base `first`, or for the segments from `first` to the end of its
  * bucket. Files that still wait for their upload are left out. */
-enum mend_result archiver_find_loss(const struct archiver *a, const struct archive_file *first,
-                                    struct fault *fault);
+enum repair_result archiver_find_loss(const struct archiver *a, const struct archive_file *first,
+                                      struct fault *fault);
 
-/* The same, but uploads the lost files again, and so never returns MEND_LOST. *last gets the last
+/* The same, but uploads the lost files again, and so never returns REPAIR_LOST. *last gets the last
  * log index of the files that the remote has just shown, or 0. */
-enum mend_result archiver_mend(const struct archiver *a, const struct archive_file *first,
-                               uint64_t *last, struct fault *fault);
+enum repair_result archiver_repair(const struct archiver *a, const struct archive_file *first,
+                                   uint64_t *last, struct fault *fault);
 
 /* Whether a listing of the remote has ever succeeded for this history. */
 bool archiver_has_listed(const struct archiver *a, const char *history);

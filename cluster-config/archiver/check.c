@@ -1,4 +1,4 @@
-/* Decides when the remote is compared with the directory; mend.c does the comparing.
+/* Decides when the remote is compared with the directory; repair.c does the comparing.
  *
  * A note of an upload does not prove that the remote still has the file. So the newest base is
  * looked for every minute, and a pass compares every file: at the start, after the newest base was
@@ -70,17 +70,17 @@ static int extend_pass(struct archiver *a, const struct archive_bases *bases,
 }
 
 /* Warns of a failure, and pauses the check. Returns whether the comparison has worked. */
-static bool take_result(struct archiver *a, enum mend_result result, const struct fault *fault)
+static bool take_result(struct archiver *a, enum repair_result result, const struct fault *fault)
 {
     struct remote_check *c = &a->check;
     const uint64_t now_ms = ctl_now_ms();
 
-    if (result == MEND_WHOLE || result == MEND_LOST) {
+    if (result == REPAIR_WHOLE || result == REPAIR_LOST) {
         c->warn_at_ms = 0;
         return true;
     }
     c->resume_at_ms = now_ms + LOOK_EVERY_MS;
-    if (result == MEND_FAILED) {
+    if (result == REPAIR_FAILED) {
         ctl_fail(CTL_OK, "warning: shard %s: cannot mend the remote: %s", a->shard, fault->text);
         c->pass_at_ms = MIN(c->pass_at_ms, now_ms + PASS_AFTER_FAILURE_MS);
     } else if (now_ms >= c->warn_at_ms) {
@@ -98,7 +98,7 @@ static bool take_result(struct archiver *a, enum mend_result result, const struc
 static bool continue_pass(struct archiver *a)
 {
     struct bytes *pass = &a->check.pass;
-    enum mend_result result = MEND_WHOLE;
+    enum repair_result result = REPAIR_WHOLE;
     struct archive_file first;
     struct fault fault;
     uint64_t last;
@@ -106,9 +106,9 @@ static bool continue_pass(struct archiver *a)
     memcpy(&first, pass->base + pass->len - sizeof first, sizeof first);
     /* The retention may have removed the file since the pass was planned. */
     if (archiver_age_s(a, &first) != UINT64_MAX) {
-        result = archiver_mend(a, &first, &last, &fault);
+        result = archiver_repair(a, &first, &last, &fault);
     }
-    if (result != MEND_NOT_LISTED) {
+    if (result != REPAIR_NOT_LISTED) {
         pass->len -= sizeof first;
     }
     return take_result(a, result, &fault);
@@ -137,15 +137,15 @@ static bool look_at_base(struct archiver *a, const struct archive_file *base)
     struct fault fault;
 
     c->look_at_ms = ctl_now_ms() + LOOK_EVERY_MS;
-    const enum mend_result result = archiver_find_loss(a, base, &fault);
+    const enum repair_result result = archiver_find_loss(a, base, &fault);
 
     if (!take_result(a, result, &fault)) {
         return false;
     }
     const bool is_new_loss =
-        result == MEND_LOST && (!c->base_is_lost || archiver_hole(a, base->history) != hole);
+        result == REPAIR_LOST && (!c->base_is_lost || archiver_hole(a, base->history) != hole);
 
-    c->base_is_lost = result == MEND_LOST;
+    c->base_is_lost = result == REPAIR_LOST;
     if (is_new_loss) {
         ctl_fail(CTL_OK, "warning: shard %s: the remote has lost the newest base backup", a->shard);
         c->pass_at_ms = 0;
@@ -188,7 +188,7 @@ void archiver_check_slice(struct archiver *a, const struct archive_bases *bases)
         return;
     }
     if (plan(a, bases, base, &fault) != 0) {
-        take_result(a, MEND_FAILED, &fault);
+        take_result(a, REPAIR_FAILED, &fault);
         return;
     }
     while (c->pass.len > 0 && ctl_now_ms() - began_ms < SLICE_MS && continue_pass(a)) {
@@ -207,7 +207,7 @@ void archiver_check_latest(struct archiver *a)
     const struct archive_file *base = newest_uploaded(a, &bases);
 
     if (rc != 0 || (base != NULL && extend_pass(a, &bases, base, &fault) != 0)) {
-        take_result(a, MEND_FAILED, &fault);
+        take_result(a, REPAIR_FAILED, &fault);
     }
     while (a->check.pass.len > 0 && continue_pass(a)) {
     }

@@ -1,6 +1,6 @@
 /* florinctl archive: its options, and the checks that come before the archiver starts.
  *
- * An archiver runs unattended, so a mistake that no retry would mend stops the command at once: a
+ * An archiver runs unattended, so a mistake that no retry would repair stops the command at once: a
  * recipient that cannot encrypt, an upload without a recipient, or a refused API key. A
  * cluster that is merely down is no such mistake.
  *
@@ -111,7 +111,7 @@ static int open_directory(const char *dir, struct archive_settings *s)
     return CTL_OK;
 }
 
-/* Fails early on what no retry would mend: a refused key, or a node that is too old to serve its
+/* Fails early on what no retry would repair: a refused key, or a node that is too old to serve its
  * log. A cluster that is down is no error here. */
 static int check_access(struct ctl *ctl)
 {

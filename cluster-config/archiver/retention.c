@@ -50,13 +50,13 @@ static int secure(struct pruning *p, const struct archive_file *file, struct fau
     if (!file->is_base && file->last <= p->shown_up_to) {
         return 0;
     }
-    const enum mend_result result = archiver_mend(a, file, &shown_up_to, fault);
+    const enum repair_result result = archiver_repair(a, file, &shown_up_to, fault);
 
-    if (result == MEND_NOT_LISTED && !archiver_has_listed(a, file->history)) {
+    if (result == REPAIR_NOT_LISTED && !archiver_has_listed(a, file->history)) {
         p->cannot_list = true;
         return archiver_send(a, file, fault);
     }
-    if (result != MEND_WHOLE) {
+    if (result != REPAIR_WHOLE) {
         return -1;
     }
     p->shown_up_to = file->is_base ? 0 : shown_up_to;

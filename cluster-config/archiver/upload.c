@@ -6,7 +6,7 @@
  *
  * If someone removes a segment before its upload, the remote's log has a hole. The note hole.json
  * records where the hole ends. The base job then takes a new base backup, unless the newest one
- * already lies beyond the hole. A file that the remote has lost (mend.c) counts as a hole too. So
+ * already lies beyond the hole. A file that the remote has lost (repair.c) counts as a hole too. So
  * does a segment that the directory has lost, because the remote's copy can then be neither checked
  * nor replaced. */
 #include <errno.h>

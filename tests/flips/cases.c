@@ -143,7 +143,7 @@ static void scrub_finds_damage(struct scene *s)
     flip_apply(s->store, &flip);
     restart(s);
     wait_until_shown(s, "/metrics", "\nflorin_scrub_late 0\n");
-    require(s, shows(s, "/metrics", "\nflorin_store_damaged 0\n"), "damage in a mended store");
+    require(s, shows(s, "/metrics", "\nflorin_store_damaged 0\n"), "damage in a repaired store");
 }
 
 int main(int argc, char **argv)

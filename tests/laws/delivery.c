@@ -320,7 +320,7 @@ static struct text deposit_of_payment(struct trial *t)
 
 /* A clerk enters the gateway's refund or dispute at any moment, and the ledger may refuse that
  * entry. A gateway resends only what has not been acknowledged, so a repeat must not be needed to
- * mend the books. The events have Stripe's form or Adyen's. */
+ * repair the books. The events have Stripe's form or Adyen's. */
 static void events_around_an_entry(struct trial *t)
 {
     const bool is_adyen = one_in(t, 2), is_refund = one_in(t, 2);

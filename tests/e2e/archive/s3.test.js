@@ -134,7 +134,7 @@ test('a listing that hangs does not delay the log', async (t) => {
   assert.equal(count(s3.requests, 'LIST'), 1);
 });
 
-test('without --follow, a run mends what the latest point needs, also on an idle cluster', async (t) => {
+test('without --follow, a run repairs what the latest point needs, also on an idle cluster', async (t) => {
   const s3 = await S3Server.start(t);
   const dir = newFolder();
   await archiveOnce(s3, dir);
@@ -158,7 +158,7 @@ test('without --follow, a run mends what the latest point needs, also on an idle
   assert.deepEqual([...s3.objects.values()].filter((body) => body.length === 0), []);
 });
 
-test('without --follow, a run whose base backup fails still mends what the latest point needs', async (t) => {
+test('without --follow, a run whose base backup fails still repairs what the latest point needs', async (t) => {
   const s3 = await S3Server.start(t);
   const dir = newFolder();
   await archiveOnce(s3, dir);

@@ -178,7 +178,7 @@ class Months {
       }
       const point = await verify(site.home, site.remote, '--shard', shard, '--to-seq', 'latest').catch(String);
       this.law(point.seq === booked[shard], law, `shard ${shard}: ${JSON.stringify(point)}`);
-      reached.add('a loss was mended');
+      reached.add('a loss was repaired');
     }
   }
 
@@ -229,7 +229,7 @@ class Months {
     }
   }
 
-  /** With room and a working remote, one day mends everything. */
+  /** With room and a working remote, one day repairs everything. */
   async checkRecovery() {
     const { site } = this;
     site.enlargeDisk(64 * MIB);
@@ -282,6 +282,6 @@ test('the seeds reach every case', { skip: skip || LAST - FIRST < 3 }, () => {
     "a remote's last base was about to expire", 'a file that the remote had lost made room',
     'the remote lost everything', 'the remote lost the newest base', 'the remote lost a recent segment', 'the remote lost some files',
     'a cut file was replaced', 'a listing lagged', 'a local file was shortened',
-    'a loss made the archive lag', 'a loss was mended'];
+    'a loss made the archive lag', 'a loss was repaired'];
   assert.deepEqual(cases.filter((name) => !reached.has(name)), []);
 });

@@ -1,4 +1,4 @@
-// Each test breaks one thing in a healthy cluster with a standby and an archive, and mends it.
+// Each test breaks one thing in a healthy cluster with a standby and an archive, and repairs it.
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 

@@ -206,40 +206,40 @@ static void warn_of_loss(const struct batch *b)
              b->archiver->shard, n, n == 1 ? "" : "s", b->remote, n == 1 ? "it" : "them");
 }
 
-static enum mend_result find_loss(struct batch *b, const struct archiver *a,
-                                  const struct archive_file *first, struct fault *fault)
+static enum repair_result find_loss(struct batch *b, const struct archiver *a,
+                                    const struct archive_file *first, struct fault *fault)
 {
     if (batch_open(b, a, first, fault) != 0) {
-        return MEND_FAILED;
+        return REPAIR_FAILED;
     }
     if (compare(b, fault) != 0) {
-        return MEND_NOT_LISTED;
+        return REPAIR_NOT_LISTED;
     }
     note_findings(b);
-    return json_object_size(b->files) > 0 ? MEND_LOST : MEND_WHOLE;
+    return json_object_size(b->files) > 0 ? REPAIR_LOST : REPAIR_WHOLE;
 }
 
-enum mend_result archiver_find_loss(const struct archiver *a, const struct archive_file *first,
-                                    struct fault *fault)
+enum repair_result archiver_find_loss(const struct archiver *a, const struct archive_file *first,
+                                      struct fault *fault)
 {
     struct batch b;
-    const enum mend_result result = find_loss(&b, a, first, fault);
+    const enum repair_result result = find_loss(&b, a, first, fault);
 
     json_decref(b.files);
     return result;
 }
 
-enum mend_result archiver_mend(const struct archiver *a, const struct archive_file *first,
-                               uint64_t *last, struct fault *fault)
+enum repair_result archiver_repair(const struct archiver *a, const struct archive_file *first,
+                                   uint64_t *last, struct fault *fault)
 {
     struct batch b;
-    enum mend_result result = find_loss(&b, a, first, fault);
+    enum repair_result result = find_loss(&b, a, first, fault);
 
-    if (result == MEND_LOST) {
+    if (result == REPAIR_LOST) {
         warn_of_loss(&b);
-        result = upload_lost(&b, fault) == 0 ? MEND_WHOLE : MEND_FAILED;
+        result = upload_lost(&b, fault) == 0 ? REPAIR_WHOLE : REPAIR_FAILED;
     }
-    *last = result == MEND_WHOLE ? b.last : 0;
+    *last = result == REPAIR_WHOLE ? b.last : 0;
     json_decref(b.files);
     return result;
 }
