@@ -329,7 +329,7 @@ static void release(struct api_server *s)
     metrics_free(s->api.metrics);
     principal_metrics_free(s->api.principal_metrics);
     refusal_log_free(s->api.refusals);
-    uplinks_free(s->api.uplinks);
+    upstreams_free(s->api.upstreams);
     resolver_free(s->api.resolver);
     endpoints_free(s->api.endpoints);
     limiter_free(s->api.limiter);
@@ -365,7 +365,8 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
     unsigned streams = (threads + 3) / 4; /* each keeps a worker for as long as it lasts */
     struct resolver *resolver = resolver_new(RESOLVE_REFRESH_MS, options->reporter);
     /* Another quarter may wait for providers. */
-    struct uplinks *uplinks = uplinks_new(streams, &s->keyring, options->launch_ca_file, resolver);
+    struct upstreams *upstreams =
+        upstreams_new(streams, &s->keyring, options->launch_ca_file, resolver);
 
     origins_init(&s->origins);
     turns_init(&s->bodies, LARGE_BODIES);
@@ -379,7 +380,7 @@ static void make_parts(struct api_server *s, const struct api_server_options *op
         .credentials = credentials_new(options->gate, limiter, &s->keyring),
         .endpoints = endpoints_new(dialect_registry),
         .resolver = resolver,
-        .uplinks = uplinks,
+        .upstreams = upstreams,
         .game_caches = game_caches_new(&s->api),
         .principal_metrics = principal_metrics_new(),
         .refusals = refusal_log_new(),
@@ -519,7 +520,7 @@ bool api_server_wind_down(struct api_server *server)
         return true;
     }
     game_caches_stop(server->api.game_caches);
-    return uplinks_wind_down(server->api.uplinks);
+    return upstreams_wind_down(server->api.upstreams);
 }
 
 void api_server_stop(struct api_server *server)
@@ -529,7 +530,7 @@ void api_server_stop(struct api_server *server)
     }
     /* mg_stop cuts answers short that are being sent: first let them end. */
     streams_stop(server->api.streams);
-    uplinks_stop(server->api.uplinks);
+    upstreams_stop(server->api.upstreams);
     game_caches_stop(server->api.game_caches);
     passwords_stop(server->api.passwords);
     turns_stop(&server->bodies);

@@ -21,7 +21,7 @@ struct launch {
     bool mobile, demo;
 };
 
-/* One HTTP request to a provider. api/launch/uplink.c fills in the inputs, with the secrets
+/* One HTTP request to a provider. api/launch/upstream.c fills in the inputs, with the secrets
  * decrypted, and releases everything after the call. */
 struct provider_request {
     const struct launch *launch; /* for a launch, and for a game's tables */

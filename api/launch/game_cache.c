@@ -8,7 +8,7 @@
  * the same.
  *
  * A request that waits for a first list occupies an HTTP worker. game_cache_write therefore waits
- * only if the provider has slots to spare (uplink.h), and otherwise answers games_not_ready at
+ * only if the provider has slots to spare (upstream.h), and otherwise answers games_not_ready at
  * once.
  *
  * A provider has at most 256 lists of stakes, of which the least recently used is dropped, and at
@@ -42,7 +42,7 @@ enum {
 struct game_cache {
     struct game_caches *all;
     struct game_cache *next;
-    struct uplink *uplink;
+    struct upstream *upstream;
     struct game_topic topic;
 
     /* Guarded by all->lock. The two endpoints are references. */
@@ -176,7 +176,7 @@ static void *fetch(void *context)
     const struct api *api = cache->all->api;
     struct game_fetch f = {
         .api = api,
-        .uplink = cache->uplink,
+        .upstream = cache->upstream,
         .endpoint = cache->tried,
         .topic = &cache->topic,
         .cached_at_ms = cache->fetched_at_ms, /* only this thread writes it */
@@ -196,19 +196,20 @@ static void *fetch(void *context)
 
 /* The functions from here on need the lock, unless they take it. */
 
-static unsigned count_stake_fetches(const struct game_caches *caches, const struct uplink *uplink)
+static unsigned count_stake_fetches(const struct game_caches *caches,
+                                    const struct upstream *upstream)
 {
     unsigned n = 0;
 
     for (const struct game_cache *c = caches->first; c != NULL; c = c->next) {
-        n += c->uplink == uplink && !is_game_list(c) && c->fetching;
+        n += c->upstream == upstream && !is_game_list(c) && c->fetching;
     }
     return n;
 }
 
 /* Makes room for another list of stakes, by dropping the provider's least recently used one if
  * necessary. Returns false if every list is being fetched or waited for. */
-static bool admit_stakes(struct game_caches *caches, const struct uplink *uplink)
+static bool admit_stakes(struct game_caches *caches, const struct upstream *upstream)
 {
     struct game_cache **oldest = NULL;
     unsigned n = 0;
@@ -216,7 +217,7 @@ static bool admit_stakes(struct game_caches *caches, const struct uplink *uplink
     for (struct game_cache **link = &caches->first; *link != NULL; link = &(*link)->next) {
         const struct game_cache *c = *link;
 
-        if (c->uplink != uplink || is_game_list(c)) {
+        if (c->upstream != upstream || is_game_list(c)) {
             continue;
         }
         n++;
@@ -233,22 +234,22 @@ static bool admit_stakes(struct game_caches *caches, const struct uplink *uplink
 
 /* Finds or creates the cache of a topic. Returns NULL only for a list of stakes that admit_stakes
  * has no room for. */
-static struct game_cache *cache_of(struct game_caches *caches, struct uplink *uplink,
+static struct game_cache *cache_of(struct game_caches *caches, struct upstream *upstream,
                                    const struct game_topic *topic)
 {
     struct game_cache *cache = caches->first;
 
     while (cache != NULL &&
-           (cache->uplink != uplink || strcmp(cache->topic.game, topic->game) != 0 ||
+           (cache->upstream != upstream || strcmp(cache->topic.game, topic->game) != 0 ||
             strcmp(cache->topic.currency, topic->currency) != 0)) {
         cache = cache->next;
     }
-    if (cache == NULL && topic->game[0] != '\0' && !admit_stakes(caches, uplink)) {
+    if (cache == NULL && topic->game[0] != '\0' && !admit_stakes(caches, upstream)) {
         return NULL;
     }
     if (cache == NULL) {
         cache = xmalloc(sizeof *cache);
-        *cache = (struct game_cache){caches, caches->first, .uplink = uplink, .topic = *topic};
+        *cache = (struct game_cache){caches, caches->first, .upstream = upstream, .topic = *topic};
         caches->first = cache;
     }
     cache->used_us = time_steady_us();
@@ -285,7 +286,7 @@ static bool must_wait_for_others(const struct game_cache *cache, const struct en
 {
     const unsigned max = same_account(cache->owner, e) ? 1 : STAKE_FETCHES_MAX;
 
-    return !is_game_list(cache) && count_stake_fetches(cache->all, cache->uplink) >= max;
+    return !is_game_list(cache) && count_stake_fetches(cache->all, cache->upstream) >= max;
 }
 
 /* Starts a fetch if the list is due for a refresh, if the pause after a failure is over, or if the
@@ -338,16 +339,16 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
                      size_t limit)
 {
     struct game_caches *caches = x->api->game_caches;
-    struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
+    struct upstream *upstream = upstream_of(x->api->upstreams, endpoint);
 
     pthread_mutex_lock(&caches->lock);
-    struct game_cache *cache = cache_of(caches, uplink, &(struct game_topic){0});
+    struct game_cache *cache = cache_of(caches, upstream, &(struct game_topic){0});
 
     fetch_if_due(cache, endpoint);
     if (cache->fetching && !same_account(cache->owner, endpoint) &&
-        uplink_enter_if_quiet(uplink, endpoint)) {
+        upstream_enter_if_quiet(upstream, endpoint)) {
         await_fetch(cache, x->timeout_ms);
-        uplink_leave(uplink);
+        upstream_leave(upstream);
         fetch_if_due(cache, endpoint); /* that fetch may have had earlier settings */
     }
     int rc = write_page(x, cache, endpoint, after, limit);
@@ -372,10 +373,10 @@ void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice
                      unsigned wait_ms, struct bytes *json)
 {
     struct game_caches *caches = x->api->game_caches;
-    struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
+    struct upstream *upstream = upstream_of(x->api->upstreams, endpoint);
 
     pthread_mutex_lock(&caches->lock);
-    struct game_cache *cache = cache_of(caches, uplink, &(struct game_topic){0});
+    struct game_cache *cache = cache_of(caches, upstream, &(struct game_topic){0});
 
     if (obtain(cache, endpoint, wait_ms)) {
         struct slice found = game_list_find(&cache->list.games, game);
@@ -400,7 +401,7 @@ int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slic
                       struct slice currency, bool renews, struct bytes *json)
 {
     struct game_caches *caches = x->api->game_caches;
-    struct uplink *uplink = uplink_of(x->api->uplinks, endpoint);
+    struct upstream *upstream = upstream_of(x->api->upstreams, endpoint);
     struct game_topic topic;
     int rc = 0;
 
@@ -408,7 +409,7 @@ int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slic
     snprintf(topic.game, sizeof topic.game, "%.*s", (int)game.len, game.base);
     snprintf(topic.currency, sizeof topic.currency, "%.*s", (int)currency.len, currency.base);
     pthread_mutex_lock(&caches->lock);
-    struct game_cache *cache = cache_of(caches, uplink, &topic);
+    struct game_cache *cache = cache_of(caches, upstream, &topic);
 
     if (cache != NULL && renews) {
         renew(cache, endpoint, x->timeout_ms / 4);

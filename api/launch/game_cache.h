@@ -10,12 +10,12 @@
 #ifndef FLORIN_GAME_CACHE_H
 #define FLORIN_GAME_CACHE_H
 
-#include "api/launch/uplink.h"
+#include "api/launch/upstream.h"
 
 /* Borrows the api, which must be complete before the first request. */
 struct game_caches *game_caches_new(const struct api *api);
 /* Wakes the requests that wait for a fetch, and starts no more fetches. Running fetches end after
- * uplinks_stop, which must be called before game_caches_free. */
+ * upstreams_stop, which must be called before game_caches_free. */
 void game_caches_stop(struct game_caches *caches);
 void game_caches_free(struct game_caches *caches);
 
@@ -25,14 +25,14 @@ int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice
                      size_t limit);
 
 /* Appends one game as JSON. Appends nothing if the list lacks the game, or if no list arrives
- * within `wait_ms`. The caller must hold a slot of the uplink. Worker threads. */
+ * within `wait_ms`. The caller must hold a slot of the upstream. Worker threads. */
 void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice game,
                      unsigned wait_ms, struct bytes *json);
 
 /* Appends the provider's cached response to the request for a game's stakes (struct issuer). This
- * may wait for a fetch, so the caller must hold a slot of the uplink. With `renews`, it first tries
- * to refresh the list ahead of time, unless the list is very recent. 0, or -1 with x->problem.
- * Worker threads. */
+ * may wait for a fetch, so the caller must hold a slot of the upstream. With `renews`, it first
+ * tries to refresh the list ahead of time, unless the list is very recent. 0, or -1 with
+ * x->problem. Worker threads. */
 int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slice game,
                       struct slice currency, bool renews, struct bytes *json);
 

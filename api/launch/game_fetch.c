@@ -7,7 +7,7 @@
  * the earlier one.
  *
  * Only a 429 is retried here, for about four minutes a page. A fetch runs on a thread of its own
- * and takes no slot of the uplink, so launch_concurrency does not count it. */
+ * and takes no slot of the upstream, so launch_concurrency does not count it. */
 #include "api/launch/game_fetch.h"
 
 #include <sodium.h>
@@ -81,7 +81,7 @@ static bool take_shared(struct game_fetch *f)
     return f->shared_at_ms != 0;
 }
 
-static int keep_stakes(struct game_fetch *f, const struct uplink_request *request,
+static int keep_stakes(struct game_fetch *f, const struct upstream_request *request,
                        const struct provider_response *response)
 {
     const struct issuer *issuer = request->endpoint->dialect->launcher->issuer;
@@ -95,10 +95,10 @@ static int keep_stakes(struct game_fetch *f, const struct uplink_request *reques
 
 /* Fetches one page, and retries after a 429. Another node may have used up the provider's limit by
  * fetching the same list, so each retry of the first page looks for that node's copy first. */
-static int fetch_page(struct game_fetch *f, const struct uplink_request *request)
+static int fetch_page(struct game_fetch *f, const struct upstream_request *request)
 {
     struct provider_response response = {0};
-    int rc = uplink_send(f->uplink, request, &response, &f->fault);
+    int rc = upstream_send(f->upstream, request, &response, &f->fault);
 
     for (unsigned i = 0; response.status == 429 && i < THROTTLED_MAX; i++) {
         response_release(&response);
@@ -108,7 +108,7 @@ static int fetch_page(struct game_fetch *f, const struct uplink_request *request
         if (request->page == 1 && take_shared(f)) {
             return 0;
         }
-        rc = uplink_send(f->uplink, request, &response, &f->fault);
+        rc = upstream_send(f->upstream, request, &response, &f->fault);
     }
     if (rc == 0 && !game_topic_is_list(f->topic)) {
         rc = keep_stakes(f, request, &response);
@@ -123,8 +123,8 @@ static int fetch_page(struct game_fetch *f, const struct uplink_request *request
 static int fetch_pages(struct game_fetch *f)
 {
     const struct endpoint *e = f->endpoint;
-    struct uplink_request request = {
-        e, UPLINK_GAMES, .page = 1,
+    struct upstream_request request = {
+        e, UPSTREAM_GAMES, .page = 1,
         .timeout_ms = PAGE_TIMEOUTS * launch_number(&e->settings.launch, LAUNCH_TIMEOUT_MS)};
     uint64_t start_us = time_steady_us();
     int rc = fetch_page(f, &request);
@@ -141,7 +141,7 @@ static int fetch_pages(struct game_fetch *f)
     if (rc == 0 && f->shared_at_ms == 0) {
         game_list_finish(&f->list.games);
     }
-    uplink_count(f->uplink, UPLINK_GAMES, rc == 0, start_us);
+    upstream_count(f->upstream, UPSTREAM_GAMES, rc == 0, start_us);
     return rc;
 }
 
@@ -151,9 +151,9 @@ static int fetch_stakes(struct game_fetch *f)
     const struct free_rounds rounds = {.game = slice_of(f->topic->game),
                                        .currency = slice_of(f->topic->currency)};
     const struct rounds_order order = {.rounds = &rounds};
-    const struct uplink_request request = {
+    const struct upstream_request request = {
         e,
-        UPLINK_ROUNDS,
+        UPSTREAM_ROUNDS,
         .page = 1,
         .timeout_ms = launch_number(&e->settings.launch, LAUNCH_TIMEOUT_MS),
         .build = e->dialect->launcher->issuer->offers,
@@ -161,7 +161,7 @@ static int fetch_stakes(struct game_fetch *f)
     uint64_t start_us = time_steady_us();
     int rc = fetch_page(f, &request);
 
-    uplink_count(f->uplink, UPLINK_ROUNDS, rc == 0, start_us);
+    upstream_count(f->upstream, UPSTREAM_ROUNDS, rc == 0, start_us);
     return rc;
 }
 

@@ -4,7 +4,7 @@
 #define FLORIN_GAME_FETCH_H
 
 #include "api/launch/game_peers.h"
-#include "api/launch/uplink.h"
+#include "api/launch/upstream.h"
 
 /* The game and currency of a list of stakes. Both are empty for the game list. */
 struct game_topic {
@@ -20,7 +20,7 @@ struct game_content {
 struct game_fetch {
     /* Set by the caller, who zeroes the rest. The pointers are borrowed. */
     const struct api *api;
-    struct uplink *uplink;
+    struct upstream *upstream;
     const struct endpoint *endpoint;
     const struct game_topic *topic;
     uint64_t cached_at_ms; /* Unix time of the caller's list; shared stakes must be newer */

@@ -234,7 +234,7 @@ static int list_payments(struct reading *r)
                    q->name.len > 0 ? unallocated_key(q->name, q->id, after) : slice_of(""),
                    PAYMENTS_SCANNED_MAX + 1);
     if (q->seq == UNALLOCATED_OPEN || q->seq == UNALLOCATED_UNRESOLVED) {
-        scan_restrict(&scan, &r->state->shortlists[QUEUE_PAYMENTS]);
+        scan_restrict(&scan, &r->state->partial_indexes[QUEUE_PAYMENTS]);
     }
     while ((rc = scan_next(&scan, &key, &value, r->fault)) == 1 && listed < q->limit &&
            scanned++ < PAYMENTS_SCANNED_MAX &&

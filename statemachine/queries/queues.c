@@ -2,18 +2,18 @@
  * funds, and unallocated payments.
  *
  * The tables of these queues also keep every item that has ended, so a scan would mostly read old
- * rows. Each queue therefore has a shortlist in memory of the keys that may be open
- * (store/shortlist.h), and its list visits only those keys.
+ * rows. Each queue therefore has a partial index in memory of the keys that may be open
+ * (store/partial_index.h), and its list visits only those keys.
  *
- * - A put that can open an item adds its key (state_shortlist).
+ * - A put that can open an item adds its key (state_partial_index).
  * - After a start, another thread finds the older keys in a checkpoint (machine_read_queues), and
  *   the loop then merges them in. Until then a list scans its whole table.
  * - The loop checks a few keys at a time, and removes those of ended items (machine_tidy_queues).
  *
  * A list still reads the state for each key, so a key too many costs only time.
  *
- * A shortlist is also filled anew after a snapshot install, a reset of the ledger's clock, and an
- * overflow at 32,768 items. After a reset of the clock, that can take a hundred times as long as
+ * A partial index is also filled anew after a snapshot install, a reset of the ledger's clock, and
+ * an overflow at 32,768 items. After a reset of the clock, that can take a hundred times as long as
  * after a start. A held settle that wins have replaced stays on its list, because the rollback of
  * such a win can hold it again. */
 #include "statemachine/machine_private.h"
@@ -102,8 +102,8 @@ static const struct {
     [QUEUE_PAYMENTS] = {TABLE_DIALECT, is_open_payment},
 };
 
-/* Removes the key from the shortlist if its item has ended. A key may also have no row at all, if
- * its put was in a draft that was dropped. */
+/* Removes the key from the partial index if its item has ended. A key may also have no row at all,
+ * if its put was in a draft that was dropped. */
 int queue_check(struct state *s, enum queue queue, struct slice key, uint64_t ledger_ms,
                 struct fault *fault)
 {
@@ -120,7 +120,8 @@ int queue_check(struct state *s, enum queue queue, struct slice key, uint64_t le
     }
     s->clock_ms = clock_ms;
     if (rc == 0) {
-        shortlist_remove(&s->shortlists[queue], shortlist_find(&s->shortlists[queue], key));
+        partial_index_remove(&s->partial_indexes[queue],
+                             partial_index_find(&s->partial_indexes[queue], key));
     }
     return rc < 0 ? -1 : 0;
 }
@@ -128,15 +129,15 @@ int queue_check(struct state *s, enum queue queue, struct slice key, uint64_t le
 int machine_tidy_queues(struct machine *m, struct fault *fault)
 {
     for (enum queue queue = QUEUE_NONE + 1; queue < QUEUES && !m->broken; queue++) {
-        struct shortlist *list = &m->state.shortlists[queue];
+        struct partial_index *list = &m->state.partial_indexes[queue];
 
         for (int n = 0; n < CHECKS_AT_ONCE && list->checks_due > 0; n++) {
-            const size_t at = list->next_check % shortlist_count(list);
+            const size_t at = list->next_check % partial_index_count(list);
 
             list->checks_due--;
             list->next_check = at + 1;
-            if (queue_check(&m->state, queue, shortlist_at(list, at), m->state.clock_ms, fault) !=
-                0) {
+            if (queue_check(&m->state, queue, partial_index_at(list, at), m->state.clock_ms,
+                            fault) != 0) {
                 m->broken = true;
                 return -1;
             }
@@ -150,7 +151,7 @@ int machine_tidy_queues(struct machine *m, struct fault *fault)
  * scan of TABLE_HOLD, which reads in the order of the disk. The scan of their index would need
  * random lookups for each. */
 static int sift_row(const struct state *s, enum queue queue, struct slice key, struct slice value,
-                    struct shortlist *found, struct fault *fault)
+                    struct partial_index *found, struct fault *fault)
 {
     struct hold hold;
     const int rc = queue == QUEUE_WITHDRAWALS ? hold_decode(s, value, &hold, fault)
@@ -160,16 +161,16 @@ static int sift_row(const struct state *s, enum queue queue, struct slice key, s
         const struct index_key own =
             index_key(INDEX_WITHDRAWAL, slice_of(NULL), slice_of(NULL), hold.seq);
 
-        shortlist_add(found, (struct slice){own.bytes, sizeof own.bytes}, s->seq);
+        partial_index_add(found, (struct slice){own.bytes, sizeof own.bytes}, s->seq);
     } else if (rc == 1) {
-        shortlist_add(found, key, s->seq);
+        partial_index_add(found, key, s->seq);
     }
     return rc < 0 ? -1 : 0;
 }
 
-/* Collects the keys of a queue's open items. If the shortlist overflows, found->is_whole ends up
- * false. After a stop or an error, the caller must not use the result. */
-static int sift(const struct state *s, enum queue queue, struct shortlist *found,
+/* Collects the keys of a queue's open items. If the partial index overflows, found->is_whole ends
+ * up false. After a stop or an error, the caller must not use the result. */
+static int sift(const struct state *s, enum queue queue, struct partial_index *found,
                 const atomic_bool *stop, struct fault *fault)
 {
     const struct slice none = slice_of("");
@@ -183,7 +184,7 @@ static int sift(const struct state *s, enum queue queue, struct shortlist *found
     struct scan scan;
     int rc = 1;
 
-    shortlist_release(found);
+    partial_index_release(found);
     found->is_whole = true;
     scan_open_part(&scan, &s->layers, queue == QUEUE_WITHDRAWALS ? TABLE_HOLD : queues[queue].table,
                    prefixes[queue], none, 1);
@@ -200,7 +201,7 @@ bool machine_may_read_queues(const struct machine *m)
     bool lacks = false;
 
     for (enum queue queue = QUEUE_NONE + 1; queue < QUEUES; queue++) {
-        lacks = lacks || !m->state.shortlists[queue].is_whole;
+        lacks = lacks || !m->state.partial_indexes[queue].is_whole;
     }
     return lacks;
 }
@@ -224,16 +225,16 @@ int machine_read_queues(struct machine *m, const atomic_bool *stop, struct fault
 void machine_end_read_queues(struct machine *m)
 {
     for (enum queue queue = QUEUE_NONE + 1; queue < QUEUES; queue++) {
-        struct shortlist *found = &m->found[queue], *list = &m->state.shortlists[queue];
+        struct partial_index *found = &m->found[queue], *list = &m->state.partial_indexes[queue];
 
         if (found->is_whole && !list->is_whole && m->found_seq >= list->whole_seq) {
-            for (size_t i = 0; i < shortlist_count(list); i++) {
-                shortlist_add(found, shortlist_at(list, i), m->state.seq);
+            for (size_t i = 0; i < partial_index_count(list); i++) {
+                partial_index_add(found, partial_index_at(list, i), m->state.seq);
             }
-            shortlist_release(list);
+            partial_index_release(list);
             *list = *found;
-            *found = (struct shortlist){0};
+            *found = (struct partial_index){0};
         }
-        shortlist_release(found);
+        partial_index_release(found);
     }
 }

@@ -194,8 +194,9 @@ int state_rewind(struct state *s, uint64_t to_ms, bool rewrites, struct fault *f
     }
     s->resets[s->n_resets++] = (struct clock_reset){s->seq, to_ms};
     s->clock_ms = to_ms;
-    shortlist_void(&s->shortlists[QUEUE_WITHDRAWALS], s->seq); /* the deadlines of holds move */
-    shortlist_void(&s->shortlists[QUEUE_CLOSED_ACCOUNTS], s->seq);
+    partial_index_void(&s->partial_indexes[QUEUE_WITHDRAWALS],
+                       s->seq); /* the deadlines of holds move */
+    partial_index_void(&s->partial_indexes[QUEUE_CLOSED_ACCOUNTS], s->seq);
     if (!rewrites) {
         bytes_append_u64(&s->rewinds, from_ms);
         bytes_append_u64(&s->rewinds, to_ms);

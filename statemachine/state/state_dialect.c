@@ -142,7 +142,7 @@ void state_put_unallocated(struct state *s, const struct unallocated *payment)
 {
     char key[STORE_KEY_MAX];
 
-    state_shortlist(s, QUEUE_PAYMENTS, unallocated_key(payment->gateway, payment->id, key));
+    state_partial_index(s, QUEUE_PAYMENTS, unallocated_key(payment->gateway, payment->id, key));
     if (MUTANT(s, MUTANT_ASSIGN_TWICE) && payment->player.len > 0) {
         return;
     }

@@ -150,7 +150,7 @@ void state_put_player_at(struct state *s, struct layers_key *key, const struct p
         bytes_append_u8(&s->value, p->locked_by_compliance ? 2 : 1);
     }
     if (p->closed) {
-        state_shortlist(s, QUEUE_CLOSED_ACCOUNTS, (struct slice){key->text, key->len});
+        state_partial_index(s, QUEUE_CLOSED_ACCOUNTS, (struct slice){key->text, key->len});
     }
     state_put_at(s, key);
 }

@@ -214,14 +214,14 @@ static int next_listed(struct scan *scan, struct slice *key, struct slice *value
                        struct fault *fault)
 {
     for (int rc;;) {
-        const size_t at =
-            shortlist_find(scan->only, (struct slice){(const char *)scan->last, scan->last_len});
+        const size_t at = partial_index_find(
+            scan->only, (struct slice){(const char *)scan->last, scan->last_len});
 
-        if (at == shortlist_count(scan->only) ||
-            !begins_with(shortlist_at(scan->only, at), scan->prefix)) {
+        if (at == partial_index_count(scan->only) ||
+            !begins_with(partial_index_at(scan->only, at), scan->prefix)) {
             return 0;
         }
-        pass(scan, shortlist_at(scan->only, at));
+        pass(scan, partial_index_at(scan->only, at));
         *key = (struct slice){(const char *)scan->last, scan->last_len - 1};
         if ((rc = layers_get(scan->layers, scan->table, *key, value, fault)) != 0) {
             return rc;

@@ -9,7 +9,7 @@
 #define FLORIN_SCAN_H
 
 #include "statemachine/store/layers.h"
-#include "statemachine/store/shortlist.h"
+#include "statemachine/store/partial_index.h"
 
 struct scan {
     const struct layers *layers;
@@ -21,8 +21,8 @@ struct scan {
     struct slice store_key, store_value;
     uint8_t last[STORE_KEY_MAX + 1]; /* where the store is searched from */
     size_t last_len;
-    struct slice prefix;          /* borrowed; what does not begin with it ends the scan */
-    const struct shortlist *only; /* borrowed; NULL: every key */
+    struct slice prefix;              /* borrowed; what does not begin with it ends the scan */
+    const struct partial_index *only; /* borrowed; NULL: every key */
 };
 
 void scan_open(struct scan *scan, const struct layers *l, enum store_table table);
@@ -31,9 +31,10 @@ void scan_open(struct scan *scan, const struct layers *l, enum store_table table
  */
 void scan_open_part(struct scan *scan, const struct layers *l, enum store_table table,
                     struct slice prefix, struct slice after, size_t most);
-/* After that: visits only the keys of the shortlist, if that is whole. It may lose keys meanwhile.
+/* After that: visits only the keys of the partial index, if that is whole. It may lose keys
+ * meanwhile.
  */
-static inline void scan_restrict(struct scan *scan, const struct shortlist *list)
+static inline void scan_restrict(struct scan *scan, const struct partial_index *list)
 {
     scan->only = list->is_whole ? list : NULL;
 }

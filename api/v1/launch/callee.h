@@ -3,7 +3,7 @@
 #ifndef FLORIN_V1_LAUNCH_CALLEE_H
 #define FLORIN_V1_LAUNCH_CALLEE_H
 
-#include "api/launch/uplink.h"
+#include "api/launch/upstream.h"
 
 /* Finds a provider that this node may call: it has a launcher and a launch_url, it is not disabled,
  * and this cluster is no drill copy. After 0, the caller releases *endpoint. */

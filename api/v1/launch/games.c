@@ -55,23 +55,23 @@ int handle_game_list(struct exchange *x)
 
 static int call_for_tables(struct exchange *x, const struct endpoint *e, const struct launch *game)
 {
-    const struct uplink_request request = {e, UPLINK_TABLES, game,
-                                           .timeout_ms = callee_timeout_ms(x, e)};
-    struct uplink *uplink = uplink_of(x->api->uplinks, e);
+    const struct upstream_request request = {e, UPSTREAM_TABLES, game,
+                                             .timeout_ms = callee_timeout_ms(x, e)};
+    struct upstream *upstream = upstream_of(x->api->upstreams, e);
     struct provider_response response = {0};
     uint64_t start_us = time_steady_us();
     struct fault fault;
 
-    if (uplink_enter(uplink, e, UPLINK_TABLES, &x->problem) != 0) {
+    if (upstream_enter(upstream, e, UPSTREAM_TABLES, &x->problem) != 0) {
         return -1;
     }
-    int rc = uplink_send(uplink, &request, &response, &fault);
+    int rc = upstream_send(upstream, &request, &response, &fault);
 
     if (rc == 0 && e->dialect->launcher->write_tables(response.tree.root, &x->w) != 0) {
         rc = fault_set(&fault, "the response is not a list of tables");
     }
-    uplink_count(uplink, UPLINK_TABLES, rc == 0, start_us);
-    uplink_leave(uplink);
+    upstream_count(upstream, UPSTREAM_TABLES, rc == 0, start_us);
+    upstream_leave(upstream);
     response_release(&response);
     return rc == 0 ? 0 : callee_failed(x, e, &fault);
 }

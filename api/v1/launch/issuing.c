@@ -30,8 +30,8 @@ enum { PAGES_MAX = 25 };
 
 void issuing_release(struct issuing *job)
 {
-    if (job->uplink != NULL) {
-        uplink_leave(job->uplink);
+    if (job->upstream != NULL) {
+        upstream_leave(job->upstream);
     }
     endpoint_release(job->endpoint);
     offers_release(&job->offers);
@@ -196,14 +196,14 @@ int issuing_connect(struct issuing *job)
 {
     struct exchange *x = job->x;
 
-    if (job->uplink != NULL) {
+    if (job->upstream != NULL) {
         return 0;
     }
     if (callee_find(x, job->rounds.provider, &job->endpoint) != 0) {
         return -1;
     }
     const struct endpoint *e = job->endpoint;
-    struct uplink *uplink = uplink_of(x->api->uplinks, e);
+    struct upstream *upstream = upstream_of(x->api->upstreams, e);
 
     job->issuer = e->dialect->launcher->issuer;
     job->timeout_ms = callee_timeout_ms(x, e);
@@ -213,10 +213,10 @@ int issuing_connect(struct issuing *job)
                            "their bonus with POST /v1/bonuses.",
                            e->dialect->name);
     }
-    if (uplink_enter(uplink, e, UPLINK_ROUNDS, &x->problem) != 0) {
+    if (upstream_enter(upstream, e, UPSTREAM_ROUNDS, &x->problem) != 0) {
         return -1;
     }
-    job->uplink = uplink;
+    job->upstream = upstream;
     return 0;
 }
 
@@ -224,11 +224,11 @@ void issuing_call(struct issuing *job, provider_request_fn *build, struct slice 
                   struct provider_response *response)
 {
     const struct rounds_order order = {&job->rounds, job->offer, job->end_ms, cursor};
-    const struct uplink_request request = {job->endpoint, UPLINK_ROUNDS,
-                                           .timeout_ms = job->timeout_ms, .build = build,
-                                           .order = &order};
+    const struct upstream_request request = {job->endpoint, UPSTREAM_ROUNDS,
+                                             .timeout_ms = job->timeout_ms, .build = build,
+                                             .order = &order};
 
-    if (uplink_send(job->uplink, &request, response, &job->fault) == 0) {
+    if (upstream_send(job->upstream, &request, response, &job->fault) == 0) {
         fault_set(&job->fault, "its response is not what Florin expects");
     }
 }
@@ -264,7 +264,7 @@ static enum finding ask(struct issuing *job, const struct rounds_call *call)
         }
         snprintf(cursor, sizeof cursor, "%.*s", (int)reply.cursor.len,
                  reply.cursor.len > 0 ? reply.cursor.base : "");
-        uplink_count(job->uplink, UPLINK_ROUNDS, reply.finding >= FOUND_ABSENT, start_us);
+        upstream_count(job->upstream, UPSTREAM_ROUNDS, reply.finding >= FOUND_ABSENT, start_us);
         response_release(&response);
         if (cursor[0] == '\0') {
             return reply.finding;

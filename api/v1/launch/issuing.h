@@ -23,7 +23,7 @@
 #define FLORIN_V1_LAUNCH_ISSUING_H
 
 #include "api/dialect/issuer.h"
-#include "api/launch/uplink.h"
+#include "api/launch/upstream.h"
 
 /* One request's work on one grant of free rounds. Initialize it as {x}, and end it with
  * issuing_release. */
@@ -35,8 +35,8 @@ struct issuing {
     /* Set by issuing_connect. */
     struct endpoint *endpoint;
     const struct issuer *issuer;
-    struct uplink *uplink; /* set while the job holds one of its slots */
-    unsigned timeout_ms;   /* of each call */
+    struct upstream *upstream; /* set while the job holds one of its slots */
+    unsigned timeout_ms;       /* of each call */
 
     struct offers offers;
     const struct offer *offer;    /* for these rounds, or NULL */

@@ -20,24 +20,24 @@ struct attempt {
     struct exchange *x;
     struct launch_request *request;
     const struct endpoint *endpoint;
-    struct uplink *uplink;
+    struct upstream *upstream;
 };
 
 /* Writes the member `url`. */
 static int call_provider(const struct attempt *a)
 {
     const struct endpoint *e = a->endpoint;
-    const struct uplink_request request = {e, UPLINK_LAUNCH, &a->request->launch,
-                                           .timeout_ms = callee_timeout_ms(a->x, e)};
+    const struct upstream_request request = {e, UPSTREAM_LAUNCH, &a->request->launch,
+                                             .timeout_ms = callee_timeout_ms(a->x, e)};
     struct provider_response response = {0};
     uint64_t start_us = time_steady_us();
     struct bytes url = {0};
     struct fault fault;
-    bool ok = uplink_send(a->uplink, &request, &response, &fault) == 0 &&
+    bool ok = upstream_send(a->upstream, &request, &response, &fault) == 0 &&
               response_game_url(e->dialect->launcher, &response,
                                 e->settings.launch.texts[LAUNCH_URL], &url, &fault) == 0;
 
-    uplink_count(a->uplink, UPLINK_LAUNCH, ok, start_us);
+    upstream_count(a->upstream, UPSTREAM_LAUNCH, ok, start_us);
     writer_put_given(&a->x->w, "url", slice_of_bytes(&url));
     response_release(&response);
     bytes_release(&url);
@@ -115,9 +115,9 @@ static int launch_demo(const struct attempt *a)
 
 static int launch(struct exchange *x, struct launch_request *request, const struct endpoint *e)
 {
-    const struct attempt a = {x, request, e, uplink_of(x->api->uplinks, e)};
+    const struct attempt a = {x, request, e, upstream_of(x->api->upstreams, e)};
 
-    if (uplink_enter(a.uplink, e, UPLINK_LAUNCH, &x->problem) != 0) {
+    if (upstream_enter(a.upstream, e, UPSTREAM_LAUNCH, &x->problem) != 0) {
         return -1;
     }
     x->status = 201;
@@ -125,7 +125,7 @@ static int launch(struct exchange *x, struct launch_request *request, const stru
     int rc = request->launch.demo ? launch_demo(&a) : launch_real(&a);
 
     writer_close_map(&x->w);
-    uplink_leave(a.uplink);
+    upstream_leave(a.upstream);
     return rc;
 }
 

@@ -19,7 +19,7 @@ static int call_for_offers(struct issuing *job)
     bool ok = response.status == 200 &&
               job->issuer->read_offers(&job->rounds, response.tree.root, &job->offers);
 
-    uplink_count(job->uplink, UPLINK_ROUNDS, ok, start_us);
+    upstream_count(job->upstream, UPSTREAM_ROUNDS, ok, start_us);
     response_release(&response);
     return ok ? 0 : callee_failed(job->x, job->endpoint, &job->fault);
 }

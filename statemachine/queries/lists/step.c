@@ -69,7 +69,7 @@ int step_scan(struct step *step, enum store_table table, struct slice prefix, st
         after.len = 0;
     }
     scan_open_part(&scan, &step->state->layers, table, prefix, after, LIST_STEP_ROWS + 1);
-    scan_restrict(&scan, &step->state->shortlists[step->queue]);
+    scan_restrict(&scan, &step->state->partial_indexes[step->queue]);
     while ((rc = scan_next(&scan, &key, &value, step->fault)) == 1 && !step_is_full(step)) {
         assert(key.len <= sizeof step->cursor);
         memcpy(step->cursor, key.base, key.len);
@@ -77,7 +77,7 @@ int step_scan(struct step *step, enum store_table table, struct slice prefix, st
         step->n_rows++;
         const uint32_t n_items = step->n_items;
 
-        /* A shortlisted key that gave no item may have ended, so queue_check gets to remove it. */
+        /* An indexed key that gave no item may have ended, so queue_check gets to remove it. */
         if (row(step, key) != 0 || (scan.only != NULL && step->n_items == n_items &&
                                     queue_check(step->state, step->queue, key,
                                                 step->machine->ledger_ms, step->fault) != 0)) {

@@ -13,7 +13,7 @@ struct step {
     const struct list_filter *filter;
     struct fault *fault;
     struct record subject; /* a record that a list keeps from row to row */
-    enum queue queue;      /* if set, step_scan may skip keys outside the queue's shortlist */
+    enum queue queue;      /* if set, step_scan may skip keys outside the queue's partial index */
 
     enum verdict verdict;
     struct bytes items;

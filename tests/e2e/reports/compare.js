@@ -92,7 +92,7 @@ async function compareStatements(node, naive, tz) {
   }
 }
 
-/** The queues of all players visit only their shortlists. The full lists skip nothing. */
+/** The queues of all players visit only their partial indexes. The full lists skip nothing. */
 async function compareQueues(node) {
   const read = async (path, member, status) => {
     const items = [];

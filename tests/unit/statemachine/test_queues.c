@@ -1,4 +1,4 @@
-/* A queue's list gives the same items with its shortlist as without, whenever that was read. */
+/* A queue's list gives the same items with its partial index as without, whenever that was read. */
 #include "tests/unit/support/machine_fixture.h"
 
 enum { SEEDS = 12, STEPS = 400, GUESTS = 6, HOUR_MS = 3600000 };
@@ -17,9 +17,9 @@ static unsigned pick(unsigned *seed, unsigned below)
     return (unsigned)rand_r(seed) % below;
 }
 
-static struct shortlist *shortlist_of(struct fixture *f, enum queue queue)
+static struct partial_index *partial_index_of(struct fixture *f, enum queue queue)
 {
-    return &f->machine->state.shortlists[queue];
+    return &f->machine->state.partial_indexes[queue];
 }
 
 static struct command by_staff(struct command c)
@@ -129,9 +129,9 @@ static unsigned compare(struct fixture *f, enum queue queue, uint64_t ahead_ms)
     struct bytes with = {0}, without = {0};
     const unsigned n = read_list(f, queue, ahead_ms, &with);
 
-    shortlist_of(f, queue)->is_whole = false;
+    partial_index_of(f, queue)->is_whole = false;
     assert_int_equal(read_list(f, queue, ahead_ms, &without), n);
-    shortlist_of(f, queue)->is_whole = true;
+    partial_index_of(f, queue)->is_whole = true;
     assert_true(slice_equal(slice_of_bytes(&with), slice_of_bytes(&without)));
     bytes_release(&with);
     bytes_release(&without);
@@ -163,7 +163,7 @@ static void upset(struct fixture *f, unsigned *seed)
     }
 }
 
-static void a_shortlist_hides_no_item(void **state)
+static void a_partial_index_hides_no_item(void **state)
 {
     unsigned seen[QUEUES] = {0};
 
@@ -178,7 +178,7 @@ static void a_shortlist_hides_no_item(void **state)
 
             play(&f, &seed, step);
             upset(&f, &seed);
-            if (shortlist_of(&f, queue)->is_whole) {
+            if (partial_index_of(&f, queue)->is_whole) {
                 seen[queue] += compare(&f, queue, pick(&seed, 2) * 10 * HOUR_MS) > 0;
             }
         }
@@ -204,12 +204,12 @@ static void ended_items_leave_without_a_list(void **state)
         if (i % 100 != 0) {
             apply(&f, cancellation(id));
         }
-        assert_true(shortlist_count(shortlist_of(&f, QUEUE_WITHDRAWALS)) <= 30);
+        assert_true(partial_index_count(partial_index_of(&f, QUEUE_WITHDRAWALS)) <= 30);
     }
     fixture_close(&f);
 }
 
-static void a_full_shortlist_waits_for_a_later_checkpoint(void **state)
+static void a_full_partial_index_waits_for_a_later_checkpoint(void **state)
 {
     struct fixture f;
 
@@ -220,11 +220,11 @@ static void a_full_shortlist_waits_for_a_later_checkpoint(void **state)
     machine_end_read_queues(f.machine);
     assert_false(machine_may_read_queues(f.machine));
     apply(&f, money(COMMAND_WIN, "demo", "first", "alice", "EUR", 2));
-    for (uint32_t i = 0; i < SHORTLIST_MAX; i++) { /* keys without a row */
+    for (uint32_t i = 0; i < PARTIAL_INDEX_MAX; i++) { /* keys without a row */
         const uint32_t key[] = {UINT32_MAX, htobe32(i)};
 
-        state_shortlist(&f.machine->state, QUEUE_HELD_WINS,
-                        (struct slice){(const char *)key, sizeof key});
+        state_partial_index(&f.machine->state, QUEUE_HELD_WINS,
+                            (struct slice){(const char *)key, sizeof key});
     }
     read_queues(&f);
     machine_end_read_queues(f.machine);
@@ -237,16 +237,16 @@ static void a_full_shortlist_waits_for_a_later_checkpoint(void **state)
     assert_false(machine_may_read_queues(f.machine));
     assert_int_equal(compare(&f, QUEUE_HELD_WINS, 0), 2);
     assert_int_equal(machine_tidy_queues(f.machine, &f.fault), 0);
-    assert_int_equal(shortlist_count(shortlist_of(&f, QUEUE_HELD_WINS)), 2);
+    assert_int_equal(partial_index_count(partial_index_of(&f, QUEUE_HELD_WINS)), 2);
     fixture_close(&f);
 }
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_shortlist_hides_no_item),
+        cmocka_unit_test(a_partial_index_hides_no_item),
         cmocka_unit_test(ended_items_leave_without_a_list),
-        cmocka_unit_test(a_full_shortlist_waits_for_a_later_checkpoint),
+        cmocka_unit_test(a_full_partial_index_waits_for_a_later_checkpoint),
     };
 
     return cmocka_run_group_tests(tests, NULL, NULL);

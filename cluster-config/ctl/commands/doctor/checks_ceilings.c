@@ -2,7 +2,7 @@
  *
  * A currency counts even if nobody has played in it yet, because a leaked key can pay in any
  * currency that its provider is allowed. */
-#include "cluster-config/ctl/commands/doctor/exam.h"
+#include "cluster-config/ctl/commands/doctor/diagnosis.h"
 #include "cluster-config/ctl/commands/money.h"
 #include "statemachine/types/money.h"
 
@@ -13,7 +13,7 @@
 
 enum { PROPOSALS_SHOWN_MAX = 8 };
 
-static void check_stand_in(struct exam *e, const json_t *provider)
+static void check_stand_in(struct diagnosis *e, const json_t *provider)
 {
     const char *id = ctl_text(provider, "id");
     char remedy[384];
@@ -37,7 +37,7 @@ static void check_stand_in(struct exam *e, const json_t *provider)
 
 /* The first provider that can pay the currency without that ceiling, of those named `id` if that is
  * not NULL. Returns NULL if there is none. */
-static const json_t *find_unbounded(const struct exam *e, const json_t *currency,
+static const json_t *find_unbounded(const struct diagnosis *e, const json_t *currency,
                                     const char *ceiling, const char *id)
 {
     json_t *provider;
@@ -63,7 +63,8 @@ static wide_sum value_of(const char *amount)
 
 /* Appends the proposals of the providers that need one. Returns the highest, which would have held
  * none of their wins, or NULL. */
-static const char *list_proposals(const struct exam *e, const json_t *currency, struct bytes *list)
+static const char *list_proposals(const struct diagnosis *e, const json_t *currency,
+                                  struct bytes *list)
 {
     const char *highest = NULL;
     char item[ID_MAX + AMOUNT_TEXT_MAX + 8];
@@ -90,7 +91,7 @@ static const char *list_proposals(const struct exam *e, const json_t *currency, 
     return highest;
 }
 
-static void check_currency(struct exam *e, const json_t *currency)
+static void check_currency(struct diagnosis *e, const json_t *currency)
 {
     const json_t *any_win = find_unbounded(e, currency, "max_win", NULL);
     const json_t *any_loss = find_unbounded(e, currency, "max_loss", NULL);
@@ -124,7 +125,7 @@ static void check_currency(struct exam *e, const json_t *currency)
     bytes_release(&list);
 }
 
-void doctor_check_ceilings(struct exam *e)
+void doctor_check_ceilings(struct diagnosis *e)
 {
     json_t *item;
     size_t i;

@@ -5,7 +5,7 @@
  * gets no finding. */
 #include <time.h>
 
-#include "cluster-config/ctl/commands/doctor/exam.h"
+#include "cluster-config/ctl/commands/doctor/diagnosis.h"
 
 static bool is_staff_key(const json_t *key)
 {
@@ -21,7 +21,7 @@ static bool works_at(const json_t *key, const char *now)
     return !ctl_is_true(key, "disabled") && (expiry == NULL || strcmp(expiry, now) > 0);
 }
 
-void doctor_check_keys(struct exam *e)
+void doctor_check_keys(struct diagnosis *e)
 {
     const json_t *keys = json_object_get(e->facts, "keys");
     const char *error = ctl_text_or(json_object_get(e->facts, "errors"), "keys", NULL);

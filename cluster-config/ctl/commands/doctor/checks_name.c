@@ -1,10 +1,10 @@
 /* Judges where the public name leads, from the fact that public_name.c has gathered. */
-#include "cluster-config/ctl/commands/doctor/exam.h"
+#include "cluster-config/ctl/commands/doctor/diagnosis.h"
 
 /* Whether the answer came from a node of this deployment. A restore by hand keeps the nodes' ids,
  * so the generation must match too. The generation may also match a public endpoint's answer,
  * because a node of 0.8.0 names no generation in /readyz. */
-static bool is_own_node(const struct exam *e, const json_t *answer)
+static bool is_own_node(const struct diagnosis *e, const json_t *answer)
 {
     bool is_member = false, has_generation = false;
     const json_t *item;
@@ -27,7 +27,7 @@ static bool is_own_node(const struct exam *e, const json_t *answer)
     return has_generation && (is_member || ctl_number(answer, "node") == 0);
 }
 
-static bool was_restored(const struct exam *e)
+static bool was_restored(const struct diagnosis *e)
 {
     const json_t *node;
     size_t i;
@@ -43,7 +43,7 @@ static bool was_restored(const struct exam *e)
 
 /* A silent address is most likely the lost site if there was a restore or failover. Otherwise it is
  * more likely a balancer that this machine may not reach. */
-void doctor_check_public_name(struct exam *e, const json_t *public_name)
+void doctor_check_public_name(struct diagnosis *e, const json_t *public_name)
 {
     const char *name = ctl_text(public_name, "name");
     const json_t *answer;

@@ -39,7 +39,7 @@ void held_add_page(json_t *held, const json_t *wins)
         held, "count", json_integer(ctl_number(held, "count") + (json_int_t)json_array_size(wins)));
 }
 
-void doctor_check_held(struct exam *e)
+void doctor_check_held(struct diagnosis *e)
 {
     const json_t *errors = json_object_get(e->facts, "errors");
     const json_t *held = json_object_get(e->facts, "held");

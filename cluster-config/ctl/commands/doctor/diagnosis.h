@@ -1,6 +1,6 @@
 /* What the files of the doctor's checks share. Pure functions, for any thread. */
-#ifndef FLORIN_CTL_DOCTOR_EXAM_H
-#define FLORIN_CTL_DOCTOR_EXAM_H
+#ifndef FLORIN_CTL_DOCTOR_DIAGNOSIS_H
+#define FLORIN_CTL_DOCTOR_DIAGNOSIS_H
 
 #include <stdarg.h>
 
@@ -11,14 +11,15 @@
 #define UNCHECKED "unchecked"
 #define SEE(page) " See docs/operating/" page
 
-struct exam {
+struct diagnosis {
     const json_t *facts;
     json_t *findings;
     const json_t *shard, *witness; /* NULL outside the checks of one shard */
     bool member_unread;            /* a connected member did not answer */
 };
 
-__attribute__((format(printf, 5, 6))) static inline void find(struct exam *e, const char *severity,
+__attribute__((format(printf, 5, 6))) static inline void find(struct diagnosis *e,
+                                                              const char *severity,
                                                               const char *check, const char *remedy,
                                                               const char *format, ...)
 {
@@ -47,18 +48,18 @@ static inline const json_t *member_of(const json_t *node, json_int_t id)
 }
 
 /* Judges the fact public_name. At least one node must have answered. */
-void doctor_check_public_name(struct exam *e, const json_t *public_name);
+void doctor_check_public_name(struct diagnosis *e, const json_t *public_name);
 
 /* Judges the fact `transactions`. */
-void doctor_check_transactions(struct exam *e);
+void doctor_check_transactions(struct diagnosis *e);
 
 /* Judges the ceilings of the facts `currencies` and `providers`, with `proposals`. */
-void doctor_check_ceilings(struct exam *e);
+void doctor_check_ceilings(struct diagnosis *e);
 
 /* Judges the facts `losing`, `stops` and `losses`. */
-void doctor_check_stops(struct exam *e);
+void doctor_check_stops(struct diagnosis *e);
 
 /* Judges the fact `keys`. */
-void doctor_check_keys(struct exam *e);
+void doctor_check_keys(struct diagnosis *e);
 
 #endif
