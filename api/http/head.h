@@ -3,7 +3,13 @@
  * CivetWeb accepts heads that a proxy could frame differently, which would allow request smuggling.
  * For example, it silently drops all headers after a folded line. It parses in place, replacing
  * delimiters with NUL, so this module checks that the parsed fields cover the whole head.
- * test_http_heads.c verifies that layout against the installed library. Any thread. */
+ * test_http_heads.c verifies that layout against the installed library. Any thread.
+ *
+ * These get 400, and the connection is closed: a folded or nameless header; a space before the
+ * colon; a bare CR or LF; a control character, including a tab; a repeated Authorization, Host or
+ * Content-Length; a length together with Transfer-Encoding; more than one empty line before a
+ * request. A request without headers, or with an absolute target that names another port, is
+ * served, and its connection is then closed. A trailer after the last chunk is ignored. */
 #ifndef FLORIN_HEAD_H
 #define FLORIN_HEAD_H
 

@@ -14,7 +14,7 @@
  * A node is "named" if its host is on the command line. The "lead" is the named standby with the
  * latest log. It is recovered first, and the other standbys "follow" by taking its log, the "lead
  * log". A "tail" is the entries that an old member has beyond the end of the lead's log.
- * docs/reference/restores.md lists the facts.
+ * node/datadir/facts.h lists the facts.
  *
  * Each shard finishes a step before any shard begins the next one:
  *  1. Stop and disable the members that are left behind, the archivers, and the named standbys.

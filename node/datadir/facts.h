@@ -1,10 +1,25 @@
 /* `florind --facts`: what a node's data directory says about the node, as one JSON object.
  * florin-site decides each step of a failover from these facts.
- * docs/reference/restores.md#facts lists the fields.
  *
  * Reading the facts may repair the end of a log, as a start of the node would. The log of a stopped
  * node is locked meanwhile. The process must have only one thread, because the replay of the log
- * forks (trial.h). */
+ * forks (trial.h).
+ *
+ * - cluster_id, node_id, data_dir: from the configuration. url: the node's API.
+ * - formatted: the directory has a Raft log. running: a process has that log open.
+ * - generation; committed: the node knows that this generation has committed an entry. successor:
+ *   the generation that has replaced the node, or 0.
+ * - before: the generation and members from before the node's recovery. lead_log: the directory
+ *   with the log that other standbys can follow. A finished failover removes both.
+ * - pending: the node is stopped, and has seen no leader since its recovery, which can be undone.
+ * - members, members_index, first_index, last_index, last_term, clock, feature_level, shard,
+ *   shards: from a stopped node's log. applied_index: the last entry in its store.
+ * - lost_end: the newest segment is missing or cut off. The other fields describe what is left.
+ * - replay_skipped: the log ends with the entry of --replayed, so the fields from clock on are
+ *   absent.
+ * - error: why some fields are missing.
+ * florin-site adds stopped and archiver_stopped, which say that a failover has disabled that
+ * service. It asks a running node's API for the fields of the log, leader and lost_tail_from. */
 #ifndef FLORIN_FACTS_H
 #define FLORIN_FACTS_H
 

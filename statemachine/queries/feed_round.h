@@ -12,7 +12,7 @@
  * change of the setting, nodes that read an entry at different times can therefore disagree.
  *
  * The open stakes are reported as changes, so that a report can add them up to a past time. See
- * docs/internals/reporting.md#stuck-rounds. types/feed.h defines a record's subject. */
+ * docs/internals/reporting.md. types/feed.h defines a record's subject. */
 #ifndef FLORIN_FEED_ROUND_H
 #define FLORIN_FEED_ROUND_H
 

@@ -1,13 +1,23 @@
 /* A block is a series of consecutive rows of one table, compressed into one value of the store.
- * Blocks shrink the tables that grow with the ledger. The format is in
- * docs/internals/formats.md#blocks.
+ * Blocks shrink the tables that grow with the ledger.
  *
  * The packing knows nothing about a row's meaning. It shortens repeated bytes, zeros, and
  * hexadecimal text such as UUIDs. Every row expands to exactly the bytes that were added, so hashes
  * and digests do not depend on the packing. A row can refer to the earlier rows of its block, so a
  * block is always read from its start.
  *
- * A writer or reader belongs to one thread, owns no other memory, and is too large for a stack. */
+ * A writer or reader belongs to one thread, owns no other memory, and is too large for a stack.
+ *
+ * Each row expands to a u16 key length, the key and the value, and a block to at most 16 KiB. A row
+ * is a series of operations. An operation's first byte has its kind in the top three bits, and n -
+ * 1 in the others. The kinds are:
+ * - 0, then n bytes: those bytes.
+ * - 1: n zeros.
+ * - 2, then n bytes: 2n lower-case hex digits.
+ * - 3, then 12 bytes: -xxxx-xxxx-xxxx-xxxxxxxxxxxx, the end of a UUID.
+ * - 4, then a u16 distance of at least n: n bytes from that far back in the expanded block.
+ * - 5: the same with the row's last distance, which is at first the previous row's length.
+ * - 6, with n = 1: the end of the row. */
 #ifndef FLORIN_BLOCK_H
 #define FLORIN_BLOCK_H
 

@@ -1,5 +1,8 @@
 // Everything that the manual, messages and comments cite must exist.
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 
@@ -38,6 +41,17 @@ function check(sources, find, valid) {
 }
 
 test('links and anchors resolve', () => check(pages, links, resolves));
+
+// The installation changes no heading, so the test above covers the anchors.
+test('links resolve in the installed manual', (t) => {
+  const manual = mkdtempSync(join(tmpdir(), 'florin-manual-'));
+  t.after(() => rmSync(manual, { recursive: true }));
+  execFileSync('cluster-config/tools/install-manual.sh', [manual], { cwd: join(import.meta.dirname, '../..') });
+  const installed = readdirSync(manual, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.md'));
+  const targets = (page) =>
+    captures(readFileSync(join(manual, page), 'utf8'), /\]\(([^)#:]+)[#)]/g).map((link) => join(dirname(page), link));
+  check(installed, targets, (target) => !target.startsWith('..') && existsSync(join(manual, target)));
+});
 
 test('every page can be reached from the README', () => {
   const reached = new Set(['README.md']);

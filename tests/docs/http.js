@@ -7,6 +7,10 @@ import { read } from './pages.js';
 const ORIGIN = 'api/openapi.yaml';
 const spec = parse(read(ORIGIN));
 
+/** Parameters that many operations take. The index describes them, and an operation only names them. */
+const COMMON = ['Consistency', 'Shard', 'Limit', 'PageAfter', 'PageNext'].map((name) => spec.components.parameters[name]);
+const PENDING = spec.components.responses.Pending;
+
 const nameOf = ({ $ref }) => $ref.split('/').at(-1);
 const resolve = (item) => (item.$ref ? spec.components[item.$ref.split('/')[2]][nameOf(item)] : item);
 const anchor = (heading) => heading.toLowerCase().replace(/[^\w -]/g, '').replaceAll(' ', '-');
@@ -71,10 +75,10 @@ function responseRows(responses, linked) {
   return Object.entries(responses)
     .filter(([status]) => status !== 'default')
     .map(([status, response]) => [status, resolve(response)])
-    .map(([status, { content = {}, description }]) => [
+    .map(([status, response]) => [
       status,
-      Object.entries(content).map(body).join(', or '),
-      oneLine(description),
+      Object.entries(response.content ?? {}).map(body).join(', or '),
+      response === PENDING ? '[Awaits approval](README.md#awaiting-approval). Nothing has moved.' : oneLine(response.description),
     ]);
 }
 
@@ -88,10 +92,29 @@ function example({ title, parameters, requestBody, responses }) {
   return present([`Example: ${code(target)}`, block(of(requestBody)), `The response is ${status}:`, block(of(response))]).join('\n\n');
 }
 
+function parameterTable(parameters, linked) {
+  const row = (p) =>
+    fieldRow(p.name, p.required, p.schema, p.in === 'header' ? `A header. ${p.description}` : p.description, linked);
+  return table(['Parameter', 'Type', 'Meaning'], parameters.map(row));
+}
+
+/** An operation's own parameters, and the names of its common ones. A long list that another operation has is not repeated. */
+function parameterText(operation, linked) {
+  const own = operation.parameters.filter((p) => !COMMON.includes(p));
+  const common = operation.parameters.filter((p) => COMMON.includes(p));
+  const first = own.length > 10 && operations.find((other) => operation.parameters.every((p) => other.parameters.includes(p)));
+  if (first && first !== operation) {
+    const others = first.parameters.filter((p) => !operation.parameters.includes(p)).map((p) => p.name);
+    const except = others.length > 0 ? `, except ${list(others)}` : '';
+    return [`It takes the parameters of [${code(first.title)}](${anchor(first.tags[0])}.md#${anchor(first.title)})${except}.`];
+  }
+  return [
+    own.length > 0 && parameterTable(own, linked),
+    common.length > 0 && `[Common parameters](README.md#common-parameters): ${list(common.map((p) => p.name))}.`,
+  ];
+}
+
 function section(operation, linked) {
-  const parameters = operation.parameters.map((p) =>
-    fieldRow(p.name, p.required, p.schema, p.in === 'header' ? `A header. ${p.description}` : p.description, linked),
-  );
   const { 'application/json': json, ...otherBodies } = operation.requestBody?.content ?? {};
   const body = json && resolve(json.schema);
   const unnamed = Object.values(operation.responses).map((r) => r.content?.['application/json']?.schema);
@@ -99,7 +122,7 @@ function section(operation, linked) {
     `## ${operation.title}`,
     `${operation.summary}. ${callers(operation)}`,
     operation.description?.trim(),
-    parameters.length > 0 && table(['Parameter', 'Type', 'Meaning'], parameters),
+    ...parameterText(operation, linked),
     body?.description?.trim(),
     body && fields('Body field', body, linked),
     Object.keys(otherBodies).length > 0 && `Body: ${list(Object.keys(otherBodies))}.`,
@@ -137,7 +160,10 @@ export function httpPages() {
   const linked = new Set(['Problem', 'ErrorCode']);
   const legend = 'Fields in bold are required. Any operation can fail with a [Problem](types.md#problem).';
   const pages = {};
-  const index = [];
+  const index = [
+    `## Common parameters\n\nEach operation names those that it takes.\n\n${parameterTable(COMMON, linked)}`,
+    `## Awaiting approval\n\nSome operations can answer 202. ${oneLine(PENDING.description)}`,
+  ];
   for (const { name, description } of spec.tags) {
     const file = `${anchor(name)}.md`;
     const tagged = operations.filter(({ tags }) => tags?.includes(name));

@@ -3,7 +3,11 @@
  * With `in`, each shard reads the home shard's rates and converts its own rows. A rate may change
  * between those reads. So the node that merges the rows sends a digest of its own rates as the body
  * of the relayed request, and a shard that has read other rates answers 503. No total can thus mix
- * two versions of a rate. Only the merging node rounds, so a total is rounded once. */
+ * two versions of a rate. Only the merging node rounds, so a total is rounded once.
+ *
+ * The database stores no converted amount, so a corrected rate needs no rebuild, and the cost of
+ * such a report grows with its days. The rates are not in the catalogue, because every repair of
+ * shards would copy them again. */
 #include <stdio.h>
 
 #include "api/v1/reports/output.h"

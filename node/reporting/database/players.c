@@ -6,7 +6,11 @@
  *
  * This layout exists so that a player's erased data really leaves the file. Slots are overwritten
  * in place and blocks never move, so no free page keeps old text, as it would with ordinary rows or
- * a full-text index. A text that outgrows its slot gets a new slot, and the old slot is blanked. */
+ * a full-text index. A text that outgrows its slot gets a new slot, and the old slot is blanked.
+ *
+ * SQLite's trigram index is not used: in version 3.40 it keeps deleted text until its segments
+ * merge, and it cannot find fewer than three characters. If you change the folding, raise
+ * TEXT_VERSION. Each node then reads the audit log again, and keeps its reports. */
 #define _GNU_SOURCE /* memmem */
 
 #include <sys/param.h>

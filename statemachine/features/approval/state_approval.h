@@ -6,7 +6,14 @@
  *   'u', u32 day, text principal, currency    i64 minor units
  *
  * The queue has every pending approval, and may have some that have ended. Return values, borrowing
- * and threads are as in state.h. */
+ * and threads are as in state.h.
+ *
+ * An approval is: u64 number, u8 status, u16 result code; u64 times of the request, the expiry and
+ * the decision, and the u64 seq of its last record; the strings id, requester, the requester's key
+ * and decider; and the decision's reason, the charge and the encoded command, each behind a u32
+ * length. The charge is u8 unbounded; the strings player, debit account and credit account; and a
+ * u8 count of amounts, each a string currency, a u8 scale and an i128. From level 5, the charge of
+ * a payment that forfeits a bonus ends with that bonus's string id and i64 funds. */
 #ifndef FLORIN_STATE_APPROVAL_H
 #define FLORIN_STATE_APPROVAL_H
 

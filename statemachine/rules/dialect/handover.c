@@ -1,5 +1,5 @@
 /* COMMAND_HANDOVER: moves an unassigned payment to the shard of the player who is to get it. See
- * types/shard/handover.h and docs/internals/sharding.md#handovers.
+ * types/shard/handover.h and docs/internals/sharding.md.
  *
  * 1. The old shard reserves the payment. That freezes it, and produces the handover: the amounts,
  *    and the ids of the payment's entries.

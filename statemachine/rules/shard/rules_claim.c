@@ -7,7 +7,7 @@
  * 3. The API sends the command to the id's owner, with the shard map's epoch in `claim_epoch` as
  *    evidence of the claim. The ordinary rules then apply it, replay it or report a conflict.
  *
- * See types/shard/claim.h and docs/internals/sharding.md#claims. */
+ * See types/shard/claim.h and docs/internals/sharding.md. */
 #include "statemachine/rules/shard/rules_shard.h"
 #include "statemachine/state/state_handover.h"
 #include "statemachine/state/state_shard.h"

@@ -9,7 +9,7 @@
  * Ids that were used before they needed a claim have no entry. A *sweep* goes through a shard and
  * claims those ids for it. Until a shard has been swept, the lack of an entry proves nothing, and
  * that shard must be asked too. Each new epoch of the shard map restarts the sweeps. See
- * docs/internals/sharding.md#claims.
+ * docs/internals/sharding.md.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_TYPES_CLAIM_H

@@ -8,7 +8,7 @@
  *
  * No step depends on the player, so a handover is never aborted, and an interrupted one is resumed.
  * A commit can be repeated, because a shard ignores a generation that it has passed. See
- * docs/internals/sharding.md#handovers.
+ * docs/internals/sharding.md.
  *
  * All functions are pure. Decoded slices borrow; the take functions set in->failed on bad input. */
 #ifndef FLORIN_TYPES_HANDOVER_H

@@ -4,7 +4,7 @@
  * The cluster's membership has neither API addresses nor keys, so each node writes its URLs and the
  * ids of its secret box keys here. The leader keeps the shard's endpoints current from the URLs.
  * The roster also keeps former members. That is how the leader tells a removed node's endpoint from
- * an endpoint that an operator chose. See docs/internals/sharding.md#roster-and-endpoints.
+ * an endpoint that an operator chose. See docs/internals/sharding.md.
  *
  * The roster is the payload of COMMAND_ROSTER, which replaces it by compare-and-set, and the answer
  * to QUERY_ROSTER. All functions are pure, and decoded slices borrow. */
