@@ -23,17 +23,13 @@
 #include "statemachine/store/store.h"
 
 enum {
-    STORE_CHECK_BYTES = 4,   /* behind each value */
-    STORE_NAME_BYTES = 32,   /* a database's name, at most */
-    STORE_NTH_BYTES = 4,     /* before that, of a record that waits: which of its run it is */
-    STORE_LEDGER_KEY = 8,    /* bytes of a key of it */
-    FILE_FORMAT = 5,         /* of the file as a whole: 1: values end with a checksum */
-    FORMAT_WITH_RUNS = 2,    /* ... from here on some tables are in runs */
-    FORMAT_WITH_FOLDS = 3,   /* ... a commit may leave work to be done after it, and one run wait */
-    FORMAT_WITH_WAITING = 4, /* ... and several may */
-    FORMAT_WITH_PARTS = 5,   /* ... a commit that never came may have left some */
-    FORMAT_WITH_BLOCKS = 6,  /* ... a record may be a block; only after store_lmdb_pack */
-    STORE_IS_BLOCK = 1,      /* a result of store_lmdb_take */
+    STORE_CHECK_BYTES = 4,  /* behind each value */
+    STORE_NAME_BYTES = 32,  /* a database's name, at most */
+    STORE_NTH_BYTES = 4,    /* before that, of a record that waits: which of its run it is */
+    STORE_LEDGER_KEY = 8,   /* bytes of a key of it */
+    FILE_FORMAT = 5,        /* of the file as a whole; no release has written a lower one */
+    FORMAT_WITH_BLOCKS = 6, /* a record may be a block; only after store_lmdb_pack */
+    STORE_IS_BLOCK = 1,     /* a result of store_lmdb_take */
 };
 
 /* One of LMDB's trees, as one reader sees it. */
@@ -288,10 +284,9 @@ int store_runs_get(struct store_lmdb *s, enum store_table table, struct slice ke
 int store_runs_seek(struct store_lmdb *s, enum store_table table, struct slice key,
                     struct slice *found, struct slice *value, struct fault *fault);
 
-/* Opens the databases of a table in runs, whose own is open; those that a file of this format
- * has not yet are made with `create`, and else left out. LMDB's error. */
-int store_runs_open(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
-                    bool create);
+/* Opens the databases of a table in runs, whose own is open; with `create`, it makes them.
+ * LMDB's error. */
+int store_runs_open(struct store_lmdb *s, MDB_txn *txn, enum store_table table, bool create);
 /* The name of the database in a slot; `name` may be where it is made. */
 const char *store_runs_name(enum store_table table, unsigned slot, char name[STORE_NAME_BYTES]);
 /* The same for a database of any table, by its handle. */
@@ -302,8 +297,8 @@ void store_runs_init(struct store_lmdb *s);
 void store_runs_release(struct store_lmdb *s);
 /* A view's: the same databases. */
 void store_runs_share(struct store_lmdb *view, const struct store_lmdb *s);
-/* The runs of the reader's transaction, which is new. `format` as in store_manifest_load. */
-int store_runs_renew(struct store_lmdb *s, int format, struct fault *fault);
+/* The runs of the reader's transaction, which is new. */
+int store_runs_renew(struct store_lmdb *s, struct fault *fault);
 
 /* This reader is to know which runs that wait may have a key. */
 void store_runs_hint(struct store_lmdb *s);
@@ -322,16 +317,14 @@ int store_lmdb_pack(void *impl, struct fault *fault);
 /* Tells a reader how many tables its snapshot has. */
 void store_lmdb_set_visible(struct store_lmdb *reader, int n_tables);
 
-/* The runs of a table as of `txn`, in a file of this format. One of format 1 has no manifests, and
- * one run in slot 0. */
-int store_manifest_load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
+/* The runs of a table as of `txn`. */
+int store_manifest_load(struct store_lmdb *s, MDB_txn *txn, enum store_table table,
                         struct store_manifest *m, struct fault *fault);
 /* LMDB's error. */
 int store_manifest_save(struct store_lmdb *s, MDB_txn *txn, enum store_table table,
                         const struct store_manifest *m);
-/* Has it in the present format instead of an older one. */
-int store_manifest_upgrade(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
-                           struct fault *fault);
+/* Saves the manifest of a new table. LMDB's error. */
+int store_manifest_create(struct store_lmdb *s, MDB_txn *txn, enum store_table table);
 /* The level of a run for which so many keys were written. */
 unsigned store_manifest_level(const struct store_lmdb *s, uint64_t written);
 
@@ -370,12 +363,13 @@ int store_fold_make_room(struct store_lmdb *s, MDB_txn *txn, enum store_table ta
  * ledger has as many levels as a large one. */
 void store_lmdb_set_run_least(struct store *store, uint64_t keys);
 
-/* The reader's transaction is new: what it sees of each table. `format`: the file's. */
+/* The reader's transaction is new: what it sees of each table. `format`: the file's, which
+ * is 0 if the file is empty. */
 int store_lmdb_look(struct store_lmdb *s, int format, struct fault *fault);
 /* Its part of that: how far the ledger counts. Whether this key is behind that. */
 int store_early_renew(struct store_lmdb *s, int format, struct fault *fault);
 bool store_early_hides(const struct store_lmdb *s, enum store_table table, struct slice key);
-/* Of a file that is new, or of before: no commit has left any. LMDB's error. */
+/* Of a file that is new: no commit has left any. LMDB's error. */
 int store_early_none(struct store_lmdb *s, MDB_txn *txn);
 
 /* Makes the file as long as its last commit says if it is shorter, and with `cut` if it is longer,

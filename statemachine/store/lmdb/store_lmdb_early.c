@@ -46,17 +46,13 @@ static uint32_t checksum(const void *key, size_t len)
 /* ---- the mark ---- */
 
 /* 1: the ledger ends at *last, which borrows from the transaction; 0: there are no parts; -1. */
-static int load_mark(struct store_lmdb *s, MDB_txn *txn, int format, struct slice *last,
-                     struct fault *fault)
+static int load_mark(struct store_lmdb *s, MDB_txn *txn, struct slice *last, struct fault *fault)
 {
     MDB_val k = mark_key(), v;
     const uint8_t *mark;
     size_t len;
     int rc;
 
-    if (format < FORMAT_WITH_PARTS) {
-        return 0;
-    }
     rc = mdb_get(txn, s->unnamed, &k, &v);
     if (rc != 0) {
         return rc == MDB_NOTFOUND ? store_lmdb_damage(s, mark_name, "the record is missing", fault)
@@ -118,7 +114,7 @@ static int save_mark(struct store_lmdb *s, MDB_txn *txn)
 int store_early_renew(struct store_lmdb *s, int format, struct fault *fault)
 {
     struct slice last = {NULL, 0};
-    int rc = load_mark(s, s->read, format, &last, fault);
+    int rc = format == 0 ? 0 : load_mark(s, s->read, &last, fault);
 
     s->ledger_cut = rc == 1;
     if (rc == 1) {
@@ -163,7 +159,7 @@ static int clear(struct store_lmdb *s, MDB_txn *txn, struct fault *fault)
 {
     uint8_t copy[STORE_LEDGER_KEY];
     struct slice last = {NULL, 0};
-    int rc = load_mark(s, txn, FILE_FORMAT, &last, fault), t;
+    int rc = load_mark(s, txn, &last, fault), t;
 
     if (rc != 1) {
         return rc;

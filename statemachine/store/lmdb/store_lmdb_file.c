@@ -55,7 +55,7 @@ static int find_tables(struct store_lmdb *s, struct fault *fault)
             s->absent[t] = true;
             rc = 0;
         } else if (rc == 0 && store_lmdb_runs_of(t) >= 0) {
-            rc = store_runs_open(s, s->read, t, format, false);
+            rc = store_runs_open(s, s->read, t, false);
         }
     }
     if (rc != 0 || (rc = publish_handles(s)) != 0 || (rc = store_proof_open(s)) != 0) {

@@ -6,19 +6,13 @@
  *     u8 slot, u8 level, u8 1 when it is being merged, u64 number, u64 keys written for it
  *   u8 how many merges; for each:
  *     u8 slot of its output, u8 level of its inputs, u64 number of its output, u64 records taken
- *   u64 for how many keys that were written merges did not go on yet (not before format 3)
+ *   u64 for how many keys that were written merges did not go on yet
  *   u32 CRC32C over the record's name and all before
  *
  * Retired runs come last, with the highest level and no keys written. Earlier versions take them
  * for the oldest runs, which is right too: a younger one has each of their keys.
  *
- * A folded table's has its own tree as the oldest run, in slot 0, with number 0. Format 3 had no
- * such lists: there, a record "pending TABLE" said what was in the one slot beside the table's own
- * tree:
- *
- *   u64 the number of the run, or of the last one
- *   u64 how many records it has; 0: there is none
- *   u32 CRC32C over the record's name and all before
+ * A folded table's has its own tree as the oldest run, in slot 0, with number 0.
  *
  * A manifest that makes no sense is damage, also with a good checksum; and so is a run that waits
  * and has more or fewer records than it should: of those that it lost, older ones would count. */
@@ -29,7 +23,6 @@
 enum {
     RUN_BYTES = 19,
     MERGE_BYTES = 18,
-    PENDING_BYTES = 8 + 8 + 4,
     MANIFEST_BYTES = 8 + 1 + RUN_SLOTS * RUN_BYTES + 1 + RUN_LEVELS * MERGE_BYTES + 8 + 4,
 };
 
@@ -38,9 +31,9 @@ struct name {
     MDB_val key;
 };
 
-static void name_of(const char *what, enum store_table table, struct name *name)
+static void name_of(enum store_table table, struct name *name)
 {
-    int n = snprintf(name->text, sizeof name->text, "%s %s", what, store_lmdb_names[table]);
+    int n = snprintf(name->text, sizeof name->text, "runs of %s", store_lmdb_names[table]);
 
     name->key = (MDB_val){(size_t)n, name->text};
 }
@@ -62,7 +55,7 @@ unsigned store_manifest_level(const struct store_lmdb *s, uint64_t written)
     return level;
 }
 
-static struct cursor take_runs(struct cursor in, int format, struct store_manifest *m)
+static struct cursor take_runs(struct cursor in, struct store_manifest *m)
 {
     unsigned i;
 
@@ -86,7 +79,7 @@ static struct cursor take_runs(struct cursor in, int format, struct store_manife
         g->number = cursor_u64(&in);
         g->taken = cursor_u64(&in);
     }
-    m->owed = format < FORMAT_WITH_FOLDS ? 0 : cursor_u64(&in);
+    m->owed = cursor_u64(&in);
     return in;
 }
 
@@ -147,59 +140,6 @@ static MDB_dbi dbi_of(const struct store_lmdb *s, enum store_table table, unsign
     return s->runs[store_lmdb_runs_of(table)]->gets[slot].dbi;
 }
 
-/* Of a file of before: all that there is, is one old run. */
-static int of_before(struct store_lmdb *s, MDB_txn *txn, enum store_table table,
-                     struct store_manifest *m, struct fault *fault)
-{
-    MDB_stat stat;
-    int rc = mdb_stat(txn, dbi_of(s, table, 0), &stat);
-
-    if (rc != 0) {
-        return store_lmdb_fault(s, store_lmdb_names[table], rc, fault);
-    }
-    *m = (struct store_manifest){.next_number = 1};
-    if (stat.ms_entries > 0) {
-        m->runs[m->n_runs++] = (struct store_run){
-            .level = (uint8_t)store_manifest_level(s, stat.ms_entries), .written = stat.ms_entries};
-    }
-    return 0;
-}
-
-/* ... or of a file in which one run could wait. */
-static int of_pending(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
-                      struct store_manifest *m, struct fault *fault)
-{
-    struct store_run waits = {.slot = 1};
-    const uint8_t *record;
-    struct name name;
-    MDB_val v;
-    int rc;
-
-    *m = (struct store_manifest){.next_number = 1};
-    if (format >= FORMAT_WITH_FOLDS) {
-        name_of("pending", table, &name);
-        rc = mdb_get(txn, s->unnamed, &name.key, &v);
-        if (rc != 0) {
-            return rc == MDB_NOTFOUND
-                       ? store_lmdb_damage(s, name.text, "the record is missing", fault)
-                       : store_lmdb_fault(s, name.text, rc, fault);
-        }
-        record = v.mv_data;
-        if (v.mv_size != PENDING_BYTES ||
-            load_le32(record + PENDING_BYTES - 4) != checksum(&name, record, PENDING_BYTES - 4)) {
-            return store_lmdb_damage(s, name.text, "a wrong checksum", fault);
-        }
-        waits.number = load_le64(record);
-        waits.written = load_le64(record + 8);
-        m->next_number = waits.number + 1;
-    }
-    if (waits.written > 0) {
-        m->runs[m->n_runs++] = waits;
-    }
-    m->runs[m->n_runs++] = (struct store_run){0};
-    return 0;
-}
-
 static void set_retired_apart(struct store_manifest *m)
 {
     for (m->n_retired = 0; m->n_runs > 1; m->n_runs--, m->n_retired++) {
@@ -212,7 +152,7 @@ static void set_retired_apart(struct store_manifest *m)
     memcpy(m->retired, m->runs + m->n_runs, m->n_retired * sizeof *m->runs);
 }
 
-static int load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
+static int load(struct store_lmdb *s, MDB_txn *txn, enum store_table table,
                 struct store_manifest *m, struct fault *fault)
 {
     struct name name;
@@ -221,14 +161,8 @@ static int load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int 
     MDB_val v;
     int rc;
 
-    if (store_lmdb_is_folded(table) && format < FORMAT_WITH_WAITING) {
-        return of_pending(s, txn, table, format, m, fault);
-    }
-    name_of("runs of", table, &name);
+    name_of(table, &name);
     rc = mdb_get(txn, s->unnamed, &name.key, &v);
-    if (rc == MDB_NOTFOUND && format < FORMAT_WITH_RUNS) {
-        return of_before(s, txn, table, m, fault);
-    }
     if (rc == MDB_NOTFOUND) {
         return store_lmdb_damage(s, name.text, "the record is missing", fault);
     }
@@ -236,11 +170,11 @@ static int load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int 
         return store_lmdb_fault(s, name.text, rc, fault);
     }
     record = v.mv_data;
-    if (format < FORMAT_WITH_RUNS || v.mv_size < 4 || v.mv_size > MANIFEST_BYTES ||
+    if (v.mv_size < 4 || v.mv_size > MANIFEST_BYTES ||
         load_le32(record + v.mv_size - 4) != checksum(&name, record, v.mv_size - 4)) {
         return store_lmdb_damage(s, name.text, "a wrong checksum", fault);
     }
-    in = take_runs(cursor_of(record, v.mv_size - 4), format, m);
+    in = take_runs(cursor_of(record, v.mv_size - 4), m);
     if (in.failed || in.left > 0 || m->n_runs > RUN_SLOTS || m->n_merges > RUN_LEVELS ||
         !makes_sense(table, m)) {
         return store_lmdb_damage(s, name.text, "it makes no sense", fault);
@@ -270,10 +204,10 @@ static int check_waiting(struct store_lmdb *s, MDB_txn *txn, enum store_table ta
     return 0;
 }
 
-int store_manifest_load(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
+int store_manifest_load(struct store_lmdb *s, MDB_txn *txn, enum store_table table,
                         struct store_manifest *m, struct fault *fault)
 {
-    int rc = load(s, txn, table, format, m, fault);
+    int rc = load(s, txn, table, m, fault);
 
     return rc == 0 && store_lmdb_is_folded(table) ? check_waiting(s, txn, table, m, fault) : rc;
 }
@@ -317,26 +251,15 @@ int store_manifest_save(struct store_lmdb *s, MDB_txn *txn, enum store_table tab
         at = put_u64(put_u64(at, g->number), g->taken);
     }
     at = put_u64(at, m->owed);
-    name_of("runs of", table, &name);
+    name_of(table, &name);
     store_le32(at, checksum(&name, record, (size_t)(at - record)));
     v = (MDB_val){(size_t)(at - record) + 4, record};
     return mdb_put(txn, s->unnamed, &name.key, &v, 0);
 }
 
-int store_manifest_upgrade(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
-                           struct fault *fault)
+int store_manifest_create(struct store_lmdb *s, MDB_txn *txn, enum store_table table)
 {
-    struct store_manifest m;
-    struct name name;
-    int rc;
+    const struct store_manifest m = {.next_number = 1, .n_runs = store_lmdb_is_folded(table)};
 
-    if (store_manifest_load(s, txn, table, format, &m, fault) != 0) {
-        return -1;
-    }
-    name_of("pending", table, &name);
-    rc = mdb_del(txn, s->unnamed, &name.key, NULL);
-    if (rc == 0 || rc == MDB_NOTFOUND) {
-        rc = store_manifest_save(s, txn, table, &m);
-    }
-    return rc == 0 ? 0 : store_lmdb_fault(s, store_lmdb_names[table], rc, fault);
+    return store_manifest_save(s, txn, table, &m);
 }

@@ -170,7 +170,7 @@ int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fa
                          s->folder);
     }
     format = v.mv_data;
-    if (rc != 0 || v.mv_size != FORMAT_BYTES || format[0] == 0) {
+    if (rc != 0 || v.mv_size != FORMAT_BYTES || format[0] < FILE_FORMAT) {
         return store_lmdb_fault(s, "its format", rc == 0 ? MDB_CORRUPTED : rc, fault);
     }
     if (format[0] > FORMAT_WITH_BLOCKS || format[1] > TABLE_COUNT) {
@@ -179,36 +179,37 @@ int store_lmdb_format(struct store_lmdb *s, MDB_txn *txn, int *tables, struct fa
                          s->folder);
     }
     /* The record has no checksum. With a lower count, whole tables would read as empty. */
-    if ((format[1] < TABLE_COUNT && has_name(s, txn, store_lmdb_names[format[1]])) ||
-        (format[0] < FORMAT_WITH_PARTS && has_name(s, txn, STORE_EARLY_MARK))) {
+    if (format[1] < TABLE_COUNT && has_name(s, txn, store_lmdb_names[format[1]])) {
         return store_lmdb_damage(s, "its format", "the file has more than it says", fault);
     }
     *tables = format[1];
     return format[0];
 }
 
-/* Opens a table that is stored in `format` and upgrades it to the current one. Format 0 creates
- * the table; with any other, a missing database means corruption. */
-static int open_table(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
+/* Opens or creates a table. Without `create`, a missing database means corruption. */
+static int open_table(struct store_lmdb *s, MDB_txn *txn, enum store_table table, bool create,
                       struct fault *fault)
 {
     const char *what = store_lmdb_names[table];
     bool in_runs = store_lmdb_runs_of(table) >= 0;
-    int rc = mdb_dbi_open(txn, what, format == 0 ? MDB_CREATE : 0, &s->trees[table].dbi);
+    int rc = mdb_dbi_open(txn, what, create ? MDB_CREATE : 0, &s->trees[table].dbi);
 
     if (rc == 0 && in_runs) {
         what = "runs";
-        rc = store_runs_open(s, txn, table, format, true);
+        rc = store_runs_open(s, txn, table, create);
+    }
+    if (rc == 0 && in_runs && create) {
+        what = store_lmdb_names[table];
+        rc = store_manifest_create(s, txn, table);
     }
     if (rc != 0) {
         rc = rc == MDB_NOTFOUND || rc == MDB_INCOMPATIBLE ? MDB_CORRUPTED : rc;
         return store_lmdb_fault(s, what, rc, fault);
     }
-    return in_runs && format < FILE_FORMAT ? store_manifest_upgrade(s, txn, table, format, fault)
-                                           : 0;
+    return 0;
 }
 
-static int write_format(struct store_lmdb *s, MDB_txn *txn, int old_format, int n_tables,
+static int write_format(struct store_lmdb *s, MDB_txn *txn, bool is_new, int n_tables,
                         struct fault *fault)
 {
     const uint8_t now[FORMAT_BYTES] = {s->packs ? FORMAT_WITH_BLOCKS : FILE_FORMAT,
@@ -216,7 +217,7 @@ static int write_format(struct store_lmdb *s, MDB_txn *txn, int old_format, int 
     MDB_val k = format_key(), v = {sizeof now, (void *)(uintptr_t)now};
     int rc = mdb_put(txn, s->unnamed, &k, &v, 0);
 
-    if (rc == 0 && old_format < FORMAT_WITH_PARTS) {
+    if (rc == 0 && is_new) {
         rc = store_early_none(s, txn);
     }
     return rc == 0 ? 0 : store_lmdb_fault(s, "open", rc, fault);
@@ -238,10 +239,10 @@ static int open_tables(struct store_lmdb *s, int wanted, struct fault *fault)
     s->packs |= format == FORMAT_WITH_BLOCKS;
     wanted = in_file > wanted ? in_file : wanted;
     for (t = s->n_tables; t < wanted && rc == 0; t++) {
-        rc = open_table(s, txn, t, t < in_file ? format : 0, fault);
+        rc = open_table(s, txn, t, t >= in_file, fault);
     }
-    if (rc == 0 && (format < FILE_FORMAT || in_file < wanted)) {
-        rc = write_format(s, txn, format, wanted, fault);
+    if (rc == 0 && (format == 0 || in_file < wanted)) {
+        rc = write_format(s, txn, format == 0, wanted, fault);
     }
     if (rc != 0) {
         mdb_txn_abort(txn);
@@ -281,7 +282,7 @@ int store_lmdb_pack(void *impl, struct fault *fault)
         return store_lmdb_fault(s, "its format", rc, fault);
     }
     s->packs = true;
-    rc = write_format(s, txn, FILE_FORMAT, s->n_tables, fault);
+    rc = write_format(s, txn, false, s->n_tables, fault);
     if (rc != 0) {
         mdb_txn_abort(txn);
     } else if ((rc = mdb_txn_commit(txn)) != 0 || (rc = store_lmdb_fit(s, false)) != 0) {
@@ -345,7 +346,7 @@ void store_lmdb_set_part(struct store *store, size_t bytes)
 int store_lmdb_look(struct store_lmdb *s, int format, struct fault *fault)
 {
     s->format = format;
-    return store_runs_renew(s, format, fault) != 0 ? -1 : store_early_renew(s, format, fault);
+    return store_runs_renew(s, fault) != 0 ? -1 : store_early_renew(s, format, fault);
 }
 
 /* LMDB believes its first pages, so they are checked before it sees them. A new file has none. */

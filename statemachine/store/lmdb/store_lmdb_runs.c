@@ -21,15 +21,6 @@
 
 static_assert(HINTS_SLOTS == FOLD_SLOTS - 1, "all but the table's own tree");
 
-/* How many slots of the table a file of this format has. */
-static unsigned slots_in_file(enum store_table table, int format)
-{
-    if (store_lmdb_is_folded(table) && format < FORMAT_WITH_WAITING) {
-        return format < FORMAT_WITH_FOLDS ? 1 : 2;
-    }
-    return format < FORMAT_WITH_RUNS ? 1 : store_lmdb_slots(table);
-}
-
 const char *store_runs_name(enum store_table table, unsigned slot, char name[STORE_NAME_BYTES])
 {
     if (slot == 0) {
@@ -55,18 +46,16 @@ const char *store_runs_name_of(const struct store_lmdb *s, enum store_table tabl
     return store_runs_name(table, slot, name);
 }
 
-int store_runs_open(struct store_lmdb *s, MDB_txn *txn, enum store_table table, int format,
-                    bool create)
+int store_runs_open(struct store_lmdb *s, MDB_txn *txn, enum store_table table, bool create)
 {
     struct store_runs *r = s->runs[store_lmdb_runs_of(table)];
-    unsigned there = slots_in_file(table, format);
-    unsigned slots = create ? store_lmdb_slots(table) : there, slot;
+    unsigned slot;
     char name[STORE_NAME_BYTES];
     int rc = 0;
 
     r->gets[0].dbi = r->walks[0].dbi = s->trees[table].dbi;
-    for (slot = 1; slot < slots && rc == 0; slot++) {
-        rc = mdb_dbi_open(txn, store_runs_name(table, slot, name), slot < there ? 0 : MDB_CREATE,
+    for (slot = 1; slot < store_lmdb_slots(table) && rc == 0; slot++) {
+        rc = mdb_dbi_open(txn, store_runs_name(table, slot, name), create ? MDB_CREATE : 0,
                           &r->gets[slot].dbi);
         r->walks[slot].dbi = r->gets[slot].dbi;
     }
@@ -142,7 +131,7 @@ static void look_at_runs(struct store_runs *r, enum store_table table)
     }
 }
 
-int store_runs_renew(struct store_lmdb *s, int format, struct fault *fault)
+int store_runs_renew(struct store_lmdb *s, struct fault *fault)
 {
     unsigned t, slot;
 
@@ -161,7 +150,7 @@ int store_runs_renew(struct store_lmdb *s, int format, struct fault *fault)
         if (s->absent[t]) {
             continue;
         }
-        if (store_manifest_load(s, s->read, t, format, &r->manifest, fault) != 0) {
+        if (store_manifest_load(s, s->read, t, &r->manifest, fault) != 0) {
             return -1;
         }
         look_at_runs(r, t);

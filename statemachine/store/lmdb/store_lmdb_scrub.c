@@ -110,7 +110,7 @@ static int scrub_names(struct store_lmdb *s, struct fault *fault)
     if (format < 0) {
         return store_lmdb_damage(s, "its format", "it makes no sense", fault);
     }
-    for (int t = 0; t < tables && format >= FILE_FORMAT; t++) {
+    for (int t = 0; t < tables; t++) {
         for (unsigned slot = 0; slot < (store_lmdb_runs_of(t) < 0 ? 1 : store_lmdb_slots(t));
              slot++) {
             const char *name = store_runs_name(t, slot, text);

@@ -9,7 +9,7 @@ int store_work_begin(struct store_work *w, struct store_lmdb *s, MDB_txn *txn,
     w->txn = txn;
     w->table = table;
     w->fault = fault;
-    return store_manifest_load(s, txn, table, FILE_FORMAT, &w->m, fault);
+    return store_manifest_load(s, txn, table, &w->m, fault);
 }
 
 int store_work_save(const struct store_work *w)

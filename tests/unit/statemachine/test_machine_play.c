@@ -1,6 +1,6 @@
 /* The machine and what tables can't show well: calendars, stores of before, full lists, pages. */
 #include "tests/unit/support/machine_fixture.h"
-#include "tests/unit/support/old_store.h"
+#include "statemachine/store/lmdb/store_lmdb.h"
 
 #include <time.h>
 
@@ -62,7 +62,7 @@ static void set_format(const char *folder, uint32_t format)
     bytes_release(&value);
 }
 
-/* Makes a store as a florind of format 1 left it: no newer tables, values without the newer parts.
+/* Makes a store as a florind of format 1 left it: values without the newer parts.
  */
 static void make_old(struct fixture *f)
 {
@@ -75,7 +75,6 @@ static void make_old(struct fixture *f)
     machine_close(f->machine);
     f->machine = NULL;
     set_format(f->folder, 1);
-    old_store_make(f->folder, TABLE_SESSION); /* and what came later */
     bytes_release(&value);
 }
 

@@ -9,7 +9,7 @@
 
 #include "statemachine/backup.h"
 #include "statemachine/machine_private.h"
-#include "tests/unit/support/old_store.h"
+#include "tests/unit/support/ledger_fixture.h"
 
 enum { IDS = 3000 }; /* several records of the list */
 
@@ -86,23 +86,6 @@ static void test_starts(void **state)
     assert_int_equal(f->machine->state.layers.hash_key[0], 1);
 }
 
-/* Opened by this program, a store that has no such table gets it. */
-static void test_store_of_before(void **state)
-{
-    struct fixture *f = *state;
-
-    play(f, 0);
-    machine_close(f->machine);
-    f->machine = NULL;
-    old_store_make(f->folder, TABLE_SEEN);
-    assert_int_equal(fixture_reopen(f), 0);
-    assert_int_equal(f->machine->state.layers.seen_list.hashes.cap, 0); /* it may be gigabytes */
-    all_known(f, IDS);
-    play(f, IDS);
-    assert_int_equal(fixture_reopen(f), 0);
-    all_known(f, 2 * IDS);
-}
-
 /* Writes one record of the list into the closed store. */
 static void write_list(struct fixture *f, uint64_t number, struct slice value)
 {
@@ -176,8 +159,9 @@ int main(void)
 {
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)
     const struct CMUnitTest tests[] = {
-        TEST(test_starts),           TEST(test_store_of_before),
-        TEST(test_not_whole),        TEST(test_missing_in_a_backup),
+        TEST(test_starts),
+        TEST(test_not_whole),
+        TEST(test_missing_in_a_backup),
         cmocka_unit_test(test_hash),
     };
 

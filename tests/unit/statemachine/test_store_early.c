@@ -235,30 +235,6 @@ static void test_damaged_parts(void **state)
         strstr(w->fault.text, "table balance: a page is another one than it should be"));
 }
 
-/* A file of before has no mark, and gets one when it is opened to write. */
-static void test_format_4(void **state)
-{
-    static const uint8_t format[] = {FORMAT_WITH_PARTS - 1, TABLE_LEVEL_1_COUNT};
-    struct world *w = *state;
-    struct store file;
-
-    open_parts(w);
-    assert_int_equal(commit(w, 'a', 1, 100, false), 0);
-    close_store(w);
-    write_record(w, "florin", format, sizeof format);
-    remove_mark(w);
-    assert_int_equal(store_lmdb_open_file(&file, w->path, &w->fault), 0);
-    expect(&file, 'a', 100);
-    file.close(file.impl);
-
-    open_parts(w);
-    expect(&w->store, 'a', 100);
-    assert_int_equal(commit(w, 'b', 101, RECORDS, true), -1);
-    assert_true(left_parts(w));
-    expect(&w->store, 'a', 100);
-    close_store(w);
-}
-
 static void expect_refused(struct world *w, const char *how)
 {
     struct store other;
@@ -291,7 +267,6 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_empty_ledger, setup, teardown),
         cmocka_unit_test_setup_teardown(test_again_without_room, setup, teardown),
         cmocka_unit_test_setup_teardown(test_damaged_parts, setup, teardown),
-        cmocka_unit_test_setup_teardown(test_format_4, setup, teardown),
         cmocka_unit_test_setup_teardown(test_damaged, setup, teardown),
     };
 

@@ -1,4 +1,4 @@
-/* The store's file as a whole: one of before there were runs, one of a later program, and one whose
+/* The store's file as a whole: one of a later program, and one whose
  * list of runs is damaged. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -8,7 +8,6 @@
 #include <cmocka.h>
 
 #include "statemachine/base/crc32c.h"
-#include "tests/unit/support/old_store.h"
 #include "tests/unit/support/runs_scene.h"
 
 enum { SCRAMBLES = 400 };
@@ -23,67 +22,6 @@ static void expect_refused(struct world *w, const char *why)
     assert_int_equal(store_lmdb_open_file(&store, w->path, &w->fault), -1);
     assert_non_null(strstr(w->fault.text, w->path));
     assert_non_null(strstr(w->fault.text, why));
-}
-
-static void test_format_1(void **state)
-{
-    struct world *w = *state;
-    uint8_t format[2];
-    struct store file;
-    struct raw r;
-
-    open_store(w);
-    w->store.close(w->store.impl);
-    old_store_make(w->folder, TABLE_LEVEL_1_COUNT); /* an empty one */
-    open_store(w);
-    assert_int_equal(runs_manifest(&w->store, 0)->n_runs, 0);
-    commit_on(w, 60);
-    w->store.close(w->store.impl);
-    old_store_make(w->folder, TABLE_LEVEL_1_COUNT);
-    assert_int_equal(store_lmdb_open_file(&file, w->path, &w->fault), 0);
-    assert_int_equal(runs_all_right(&file, &w->model, &w->fault), 1);
-    file.close(file.impl);
-
-    open_store(w);
-    assert_int_equal(runs_manifest(&w->store, 0)->n_runs, 1);
-    assert_int_equal(runs_all_right(&w->store, &w->model, &w->fault), 1);
-    commit_on(w, 90);
-    assert_true(runs_manifest(&w->store, 0)->n_runs > 1);
-    assert_int_equal(runs_all_right(&w->store, &w->model, &w->fault), 1);
-    w->store.close(w->store.impl);
-
-    raw_open(w, &r);
-    assert_int_equal(raw_get(&r, "florin", format, sizeof format), sizeof format);
-    raw_close(&r);
-    assert_int_equal(format[0], FILE_FORMAT);
-    open_store(w);
-    commit_on(w, 250); /* until the old run was merged, too */
-    assert_int_equal(runs_all_right(&w->store, &w->model, &w->fault), 1);
-    w->store.close(w->store.impl);
-}
-
-/* What was one tree is a run of the level that its size says: of a lower one, all that comes after
- * would be merged with it again and again. */
-static void test_format_1_large(void **state)
-{
-    enum { KEYS = RUN_LEAST_KEYS * RUN_FANOUT };
-    static struct store_write writes[KEYS];
-    static char keys[KEYS][RUNS_KEY_MAX];
-    struct world *w = *state;
-    unsigned i;
-
-    for (i = 0; i < KEYS; i++) {
-        snprintf(keys[i], RUNS_KEY_MAX, "%08u", i);
-        writes[i] = (struct store_write){TABLE_TRANSACTION, slice_of(keys[i]), slice_of("value")};
-    }
-    open_store(w);
-    assert_int_equal(w->store.commit(w->store.impl, writes, KEYS, &w->fault), 0);
-    w->store.close(w->store.impl);
-    old_store_make(w->folder, TABLE_LEVEL_1_COUNT);
-    open_store(w);
-    assert_int_equal(runs_manifest(&w->store, 0)->n_runs, 1);
-    assert_int_equal(runs_manifest(&w->store, 0)->runs[0].level, 1);
-    w->store.close(w->store.impl);
 }
 
 static void test_newer(void **state)
@@ -105,7 +43,7 @@ static void test_newer(void **state)
 
 static void test_manifest_damaged(void **state)
 {
-    static const uint8_t formats[][2] = {{1, TABLE_LEVEL_1_COUNT},
+    static const uint8_t formats[][2] = {{FILE_FORMAT - 1, TABLE_LEVEL_1_COUNT},
                                          {FILE_FORMAT, TABLE_LEVEL_1_COUNT}};
     struct world *w = *state;
     uint8_t list[LIST_MAX];
@@ -128,7 +66,7 @@ static void test_manifest_damaged(void **state)
     raw_close(&r);
     expect_refused(w, "is damaged (runs of transaction");
     write_record(w, "runs of transaction", list, len);
-    /* A list of runs, and a format that has none. */
+    /* A format that no release has written. */
     write_record(w, "florin", formats[0], sizeof formats[0]);
     expect_refused(w, "is damaged (its format");
     write_record(w, "florin", formats[1], sizeof formats[1]);
@@ -325,8 +263,6 @@ static void test_slots_run_out(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test_setup_teardown(test_format_1, setup, teardown),
-        cmocka_unit_test_setup_teardown(test_format_1_large, setup, teardown),
         cmocka_unit_test_setup_teardown(test_newer, setup, teardown),
         cmocka_unit_test_setup_teardown(test_manifest_damaged, setup, teardown),
         cmocka_unit_test_setup_teardown(test_manifest_senseless, setup, teardown),

@@ -310,8 +310,7 @@ static void a_transaction_that_has_met_damage_names_the_file(void **state)
     write_page(w, page);
     assert_int_equal(mdb_txn_begin(s->env, NULL, 0, &txn), 0);
     assert_int_equal(mdb_cursor_open(txn, s->trees[TABLE_PLAYER].dbi, &cursor), 0);
-    assert_int_equal(store_manifest_load(s, txn, TABLE_ROUND, FILE_FORMAT, &manifest, &w->fault),
-                     -1);
+    assert_int_equal(store_manifest_load(s, txn, TABLE_ROUND, &manifest, &w->fault), -1);
     assert_non_null(strstr(w->fault.text, "data.mdb is damaged"));
     assert_non_null(strstr(w->fault.text, "an earlier read"));
     mdb_txn_abort(txn);

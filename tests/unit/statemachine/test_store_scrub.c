@@ -13,7 +13,6 @@
 #include <sys/wait.h>
 
 #include "tests/unit/support/checked_pread.h"
-#include "tests/unit/support/old_store.h"
 #include "tests/unit/support/runs_scene.h"
 #include "tests/unit/support/sample.h"
 
@@ -61,18 +60,6 @@ static void test_whole(void **state)
         view.close(view.impl);
     }
     w->store.close(w->store.impl);
-    assert_int_equal(scrub(w), 1);
-}
-
-/* One of before there were runs: a node of then may send it. */
-static void test_old_format(void **state)
-{
-    struct world *w = *state;
-
-    open_store(w);
-    commit_on(w, COMMITS);
-    w->store.close(w->store.impl);
-    old_store_make(w->folder, TABLE_LEVEL_1_COUNT);
     assert_int_equal(scrub(w), 1);
 }
 
@@ -300,7 +287,6 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_whole, setup, teardown),
-        cmocka_unit_test_setup_teardown(test_old_format, setup, teardown),
         cmocka_unit_test_setup_teardown(test_flipped_bits, setup, teardown),
         cmocka_unit_test_setup_teardown(test_record_becomes_tree, setup, teardown),
         cmocka_unit_test_setup_teardown(test_free_pages_may_be_missing, setup, teardown),
