@@ -16,8 +16,8 @@
  * answer, must not be fenced, and needs a log that reaches back to the lead's end. The decision
  * never refuses because of a lost tail.
  *
- * A failover needs at least two named standbys of each shard that it moves, at feature level 4 or
- * above. An undo needs all standbys but one to be readable, as proof that no new generation has
+ * A failover needs at least two named standbys of each shard that it moves.
+ * An undo needs all standbys but one to be readable, as proof that no new generation has
  * committed. A refusal for one shard or archiver stops the steps of all.
  *
  * Who is a standby follows from the latest change of the members that any host knows, so a standby
@@ -322,7 +322,6 @@ static bool refuse_beginning(const struct site *site, const struct view *v, stru
            refuse(m, REFUSAL_VOTERS, g->named & v->newest.voters) ||
            refuse(m, REFUSAL_STRANGER, g->named & ~v->newest.all) ||
            refuse(m, REFUSAL_TOO_FEW, only_if(set_size(g->named) < 2, g->named)) ||
-           refuse(m, REFUSAL_LEVEL, g->named & g->low_level) ||
            refuse(m, REFUSAL_LEFTOVER, g->named & v->recovered & ~v->tentative) ||
            refuse(m, REFUSAL_ARCHIVE, only_if(site->new_archive, g->named & v->tentative)) ||
            refuse_unfenced(g, v->newest, m);

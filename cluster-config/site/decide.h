@@ -77,7 +77,6 @@ struct site_group {
     node_set committed; /* knows that its generation has committed an entry */
     node_set pending;   /* does not run, and has seen no leader since its recovery */
     node_set lead_log;  /* keeps the lead log of its generation */
-    node_set low_level; /* is not known to have feature level 4, which brought generations */
     struct site_node nodes[SITE_NODES_MAX];
 };
 
@@ -118,7 +117,6 @@ enum site_refusal {
     REFUSAL_VOTERS,   /* named nodes vote, and no failover under way has made them */
     REFUSAL_STRANGER, /* named nodes are not members, or not the new generation's voters */
     REFUSAL_TOO_FEW,
-    REFUSAL_LEVEL,
     REFUSAL_LEFTOVER, /* standbys still keep the files of an earlier recovery */
     REFUSAL_ARCHIVE,
     REFUSAL_UNFENCED,

@@ -34,7 +34,6 @@ static const struct {
     [REFUSAL_STRANGER] = {"the newest members of the cluster do not include %s"},
     [REFUSAL_TOO_FEW] = {"a failover needs two standbys, and a majority of the voters that it has "
                          "made; only %s would take part"},
-    [REFUSAL_LEVEL] = {"a failover needs feature level 4 on %s", "See " DISASTER},
     [REFUSAL_LEFTOVER] =
         {"an earlier recovery has left before-recovery in the data directory on %s",
          "Move it away, and repeat the command"},

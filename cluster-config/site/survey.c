@@ -10,7 +10,6 @@
 #include "cluster-config/site/survey.h"
 
 #include "cluster-config/site/fetch.h"
-#include "statemachine/base/feature_level.h"
 
 struct reading {
     struct remotes *remotes;
@@ -95,7 +94,6 @@ static void read_node(struct reading *r, unsigned n, const json_t *facts)
     g->committed |= (node_set)true_at(facts, "committed") << n;
     g->pending |= (node_set)true_at(facts, "pending") << n;
     g->lead_log |= (node_set)(text_at(facts, "lead_log")[0] != '\0') << n;
-    g->low_level |= (node_set)(number_at(facts, "feature_level") < FEATURE_LEVEL_4) << n;
 }
 
 static bool is_fenced(const struct remote *host)

@@ -64,7 +64,6 @@ static bool heed(struct model *m, const struct world *w, const struct decision *
         c->undo = false;
         return true;
     case REFUSAL_INCOMPLETE:
-    case REFUSAL_LEVEL:
     case REFUSAL_LEFTOVER:
         return false; /* the rest is done on the hosts that it names */
     default:

@@ -32,7 +32,7 @@ static enum site_refusal omitted;
  * of each shard, the standbys of each shard, and the failover attempts that hosts remember at one
  * time. world.h explains the flags.
  *
- *   flaws   three standbys, one of which may start stale, damaged, with leftovers or at a low level
+ *   flaws   three standbys, one of which may start stale, damaged or with leftovers
  *   late    three standbys, and a step may arrive late
  *   four    four standbys
  *   shards  two shards with two standbys each
@@ -266,8 +266,7 @@ static void check_ledgers(struct model *m, const struct world *w)
 /* True if every state keeps the laws. Otherwise s->at is the state that does not. */
 static bool explore(struct search *s, const struct layout *layout)
 {
-    static const union host flaws[] = {
-        {.bits = 0}, {.stale = 1}, {.damaged = 1}, {.leftover = 1}, {.low_level = 1}};
+    static const union host flaws[] = {{.bits = 0}, {.stale = 1}, {.damaged = 1}, {.leftover = 1}};
 
     free(s->states);
     free(s->table);

@@ -12,7 +12,7 @@ import { startSites, succeeds } from './support.js';
 // In the order of enum site_step and enum site_refusal.
 const STEPS = ['stop', 'stop-archiver', 'stop', 'take-back', 'lead', 'follow', 'start-archiver', 'start', 'await', 'mark', 'admit', 'clean'];
 const REFUSALS = [null, /cannot inspect/, /does not serve/, /cannot inspect/, /has replaced/, /have voters/, /do not include/, /needs two standbys/,
-  /feature level/, /earlier recovery/, /too late/, /cannot reach/, /has committed/, /may have committed/, /all else is undone/];
+  /earlier recovery/, /too late/, /cannot reach/, /has committed/, /may have committed/, /all else is undone/];
 const [COMMITTED, CLEANED] = [2, 3];
 
 /** The model's standbys have equal logs, so any of them may be the real lead. */

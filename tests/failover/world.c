@@ -121,7 +121,6 @@ void world_observe(struct model *m, const struct world *w)
         g->committed |= (node_set)committed << n;
         g->pending |= (node_set)(!runs && h.attempt != 0 && h.progress == PENDING) << n;
         g->lead_log |= (node_set)(h.attempt != 0 && h.progress != CLEANED) << n;
-        g->low_level |= (node_set)h.low_level << n;
     }
 }
 
@@ -153,7 +152,6 @@ static void survey(const struct site_group *truth, node_set named, const struct 
     g->committed = truth->committed & reached;
     g->pending = truth->pending & reached;
     g->lead_log = truth->lead_log & reached;
-    g->low_level = truth->low_level & reached;
 }
 
 static bool knows_later(const struct model *m, const struct world *w, node_set hosts, unsigned host)
@@ -282,7 +280,7 @@ static unsigned begin_attempt(struct model *m, struct world *w, const struct dec
         tails |= (node_set)(is_reached && is_old_voter(m, n) && !(named >> n & 1)) << n;
         require(m, !is_reached || w->hosts[n].off,
                 "a lead is made while a reached node is enabled");
-        require(m, !(named >> n & 1) || (is_plain_and_off(w->hosts[n]) && !w->hosts[n].low_level),
+        require(m, !(named >> n & 1) || is_plain_and_off(w->hosts[n]),
                 "a lead is made with a node that cannot follow");
     }
     require(m, set_size(named) >= 2, "a lead has no follower");

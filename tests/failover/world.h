@@ -31,7 +31,7 @@ union host {
         uint32_t votes_in : ATTEMPTS_MAX + 1; /* bit N: attempt N has it as a voter */
         uint32_t late : 4, late_attempt : 2;  /* 1 + the step that is on its way */
         /* Flaws. `stale` missed the switchover that made it a standby. */
-        uint32_t stale : 1, damaged : 1, leftover : 1, low_level : 1;
+        uint32_t stale : 1, damaged : 1, leftover : 1;
     };
     uint32_t bits;
 };
