@@ -442,23 +442,9 @@ int ledger_record_from_json(const struct value *entry, struct record *r,
                : 0;
 }
 
-static bool has_own_hash(const struct action *a)
-{
-    struct bytes encoded = {0};
-    uint8_t hash[HASH_BYTES];
-
-    action_encode(a, &encoded);
-    record_hash(a->prev_hash, encoded.base, encoded.len, hash);
-    bytes_release(&encoded);
-    return memcmp(hash, a->hash, HASH_BYTES) == 0;
-}
-
-/* Needs all other members of `a`. The hash covers the verdict's number, and verdicts can share a
- * code. A node of 0.3.0 or older sends only the code, so the hash decides among them. */
+/* The hash covers the verdict's number, because verdicts can share a code. */
 static int read_outcome(const struct reader *in, struct action *a)
 {
-    constexpr unsigned VERDICTS_BELOW = 512; /* a unit test reads every verdict back */
-    bool numbered = member(in, "outcome_number") != NULL, found = false;
     struct slice text;
     uint64_t number;
 
@@ -469,18 +455,12 @@ static int read_outcome(const struct reader *in, struct action *a)
     if (a->asked) {
         text = slice_of(verdict_code(VERDICT_APPLIED));
     }
-    for (unsigned v = 0; v < VERDICTS_BELOW; v++) {
-        if ((numbered && v != number) || !verdict_known(v) ||
-            !slice_is(text, verdict_code((enum verdict)v))) {
-            continue;
-        }
-        if (found && has_own_hash(a)) {
-            break;
-        }
-        a->verdict = (enum verdict)v;
-        found = true;
+    if (number > UINT16_MAX || !verdict_known((unsigned)number) ||
+        !slice_is(text, verdict_code((enum verdict)number))) {
+        return wrong(in, "outcome", "is unknown, or does not have this outcome_number");
     }
-    return found ? 0 : wrong(in, "outcome", "is unknown, or does not have this outcome_number");
+    a->verdict = (enum verdict)number;
+    return 0;
 }
 
 static int read_actor(const struct reader *in, struct actor *by)

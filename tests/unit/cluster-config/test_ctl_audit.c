@@ -307,9 +307,6 @@ static void assert_read_back(struct action *a)
     bytes_release(&out);
     assert_int_equal(ledger_action_from_json(json_tree_read(&tree, json), &read, &fault), 0);
     assert_int_equal(read.verdict, a->verdict);
-    assert_int_equal(json_object_del(json, "outcome_number"), 0); /* as 0.3.0 sends it */
-    assert_int_equal(ledger_action_from_json(json_tree_read(&tree, json), &read, &fault), 0);
-    assert_int_equal(read.verdict, a->verdict);
     json_tree_release(&tree);
 }
 
