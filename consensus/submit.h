@@ -40,7 +40,7 @@ enum ticket_result {
 
 /* Why a transfer got RESULT_REFUSED: the one byte of its `out`. The values travel between nodes. */
 enum transfer_refusal {
-    TRANSFER_NO_REASON, /* also for an empty `out`, from a leader before 1.2.0 */
+    TRANSFER_NO_REASON, /* also for an empty `out` */
     TRANSFER_NO_VOTER,
     TRANSFER_BUSY,
     TRANSFER_TIMED_OUT,

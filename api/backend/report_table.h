@@ -24,7 +24,7 @@ enum report_key {
     BY_CURRENCY,
     BY_ACCOUNT,
     BY_NAME,
-    BY_SEGMENT, /* a cursor of release 0.2.0 ends before this key */
+    BY_SEGMENT,
     BY_CAMPAIGN,
     /* These describe a row and take no part in ordering or merging. */
     DETAIL_ID,
@@ -48,11 +48,9 @@ enum report_key {
 #define DETAIL_LINE        DETAIL_KEY
 #define DETAIL_DESCRIPTION DETAIL_REASON
 #define SUM_HELD_CHANGE    SUM_PENDING_WITHDRAWALS
-#define SUM_HAS_DETAILS    SUM_BET_COUNT /* 0 in a row from a shard before 0.5.0 */
+#define SUM_HAS_DETAILS    SUM_BET_COUNT
 
-/* The GGR report reuses two measures as well. A shard before 0.6.0 sends neither. The count then
- * falls short of the row's wins and rollbacks, which shows that the sum of jackpots is
- * incomplete. */
+/* The GGR report reuses two measures as well. */
 #define SUM_JACKPOT_WINS     SUM_DEBITS
 #define SUM_CLASSIFIED_COUNT SUM_DEPOSIT_COUNT /* the entries that were examined for jackpots */
 

@@ -22,8 +22,7 @@
 #define SHARD_RESTORED_TEXT  "was restored from a backup; run: florinctl shard repair"
 #define SHARD_REPLACED_TEXT  "was replaced by another cluster; stop one of the two for good"
 
-/* The text of RPC_OK from a node that does not vote. Releases before 0.6.0 neither send nor read
- * it. */
+/* The text of RPC_OK from a node that does not vote. */
 #define RPC_STANDBY_TEXT "standby"
 
 enum { RPC_HEADER_MAX = 512, RPC_CLOCK_SKEW_MS = 60000 };
@@ -41,10 +40,9 @@ enum rpc_flag {
     RPC_URGENT = 1 << 0, /* these two as in a ticket */
     RPC_EXEMPT = 1 << 1,
     RPC_AUTHORITATIVE = 1 << 2, /* a shard that was restored and not repaired must decline */
-    /* The ticket needs more than feature level 2. Release 0.2.0 would put such a command in its log
-     * without decoding it, and then stop when applying it. With this flag, n_commands is encoded
-     * one too high, so that release rejects the ticket as RESULT_MALFORMED. Later releases decode
-     * the commands before they submit them. */
+    /* The ticket needs more than feature level 2, and n_commands is encoded one too high. Only with
+     * this flag does the addressee decode the commands before it submits them. Without it, a shard
+     * of the previous release would log a newer command, and stop when applying it. */
     RPC_ABOVE_LEVEL_2 = 1 << 3,
     RPC_HAS_GENERATION = 1 << 4, /* the header ends with `cluster`; generations begin at level 4 */
 };

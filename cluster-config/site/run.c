@@ -339,8 +339,7 @@ static struct remote *source_of(const struct run *run, unsigned s)
     return reads && m->source != 0 ? run->survey.shards[s].hosts[set_first(m->source)] : NULL;
 }
 
-/* The lead needs an old member's log only from the last entry in the lead's own store on. A lead of
- * 0.8.0 does not report that index, and gets the whole log. */
+/* The lead needs an old member's log only from the last entry in the lead's own store on. */
 static void add_tail_options(const struct run *run, unsigned s, struct words *w, json_t *texts)
 {
     const struct remote *lead = run->survey.shards[s].hosts[set_first(run->plan.shards[s].nodes)];

@@ -9,7 +9,7 @@
 /* Once a member has begun to receive a snapshot, its `checkpoint` and `committed` are at least the
  * index of that snapshot. */
 struct member_position {
-    bool known;             /* false for a release before 0.8.0 */
+    bool known;             /* false if the member has reported none */
     uint64_t checkpoint;    /* the snapshot that it would offer as the leader */
     uint64_t committed;     /* it has stored the log up to here, and knows that to be committed */
     uint64_t first, stored; /* the first and the last index of its log */

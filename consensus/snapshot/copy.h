@@ -6,8 +6,8 @@
  * try removes. At most one copy is received and COPY_SENDERS_MAX are sent at a time. On its way is
  * never more than a window, so that Raft's own messages are not kept waiting behind it.
  *
- * A copy that is under way outlasts a broken link for COPY_RESUME_QUIETS times quiet_ms, unless the
- * peer's release is before 0.8.0: the sender keeps its window, and repeats it.
+ * A copy that is under way outlasts a broken link for COPY_RESUME_QUIETS times quiet_ms:
+ * the sender keeps its window, and repeats it.
  *
  * How: the sender's file is written into a pipe by a thread of libuv's pool; the loop reads the
  * pipe and sends chunks; the receiver acknowledges what it has written; the window stops the

@@ -15,8 +15,7 @@
  * with another hash chain do not count. */
 const struct recover_other *choice_best(const struct survivor *s, const struct recover_options *o);
 
-/* Prints one line: the label, and " ID=ADDRESS" for each voter. florin-site 0.6.0 parses this line,
- * so its form must stay. */
+/* Prints one line: the label, and " ID=ADDRESS" for each voter. */
 void choice_print_voters(const struct survivor *s, const char *label);
 void choice_print_survivor(const struct survivor *s);
 void choice_print(const struct survivor *s, const struct recover_options *o);

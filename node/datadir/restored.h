@@ -1,7 +1,7 @@
 /* The file `restored` in a node's log directory: how `restore` or `recover` made this node.
  *
- * It lies beside the log, so the rename that puts a new log in place also publishes it. Versions
- * before 0.3.0 ignore it. One thread at a time. Both functions return 0, or -1 with the fault. */
+ * It lies beside the log, so the rename that puts a new log in place also publishes it.
+ * One thread at a time. Both functions return 0, or -1 with the fault. */
 #ifndef FLORIN_RESTORED_H
 #define FLORIN_RESTORED_H
 

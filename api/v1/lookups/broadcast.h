@@ -9,8 +9,7 @@
 #include "api/request/exchange.h"
 #include "statemachine/types/shard/shard.h"
 
-/* Asks for transaction_counts_recent. 1.2.0 takes this for a malformed filter, and answers
- * nothing. So the answer starts with the question as a text. */
+/* Asks for transaction_counts_recent. The answer starts with the question as a text. */
 #define TOTALS_QUESTION "tallies3"
 /* Asks for losing_append, and is answered likewise. */
 #define LOSING_QUESTION "losing"

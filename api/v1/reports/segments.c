@@ -2,7 +2,7 @@
  *
  * A segment may have players on only one shard, so it is unknown only if every shard lacks it. Each
  * shard's relayed response names the segments that the shard lacks, in a header with a bitmap for
- * each list. A shard before 0.6.0 sends no such header, and is taken to have every segment. */
+ * each list. */
 #define _GNU_SOURCE /* memmem */
 #include <inttypes.h>
 #include <stdio.h>

@@ -25,8 +25,8 @@ enum standing {
     STANDING_OWN,
 };
 
-/* If QUERY_OWNER has this `limit`, a holding follows the match in its answer. Release 0.2.0 ignores
- * the limit. QUERY_HOLDINGS answers each claim in its payload with a holding. If the shard lacks
+/* If QUERY_OWNER has this `limit`, a holding follows the match in its answer.
+ * QUERY_HOLDINGS answers each claim in its payload with a holding. If the shard lacks
  * the id, the standing means nothing. */
 enum { OWNER_WITH_HOLDING = 1 };
 

@@ -2,8 +2,7 @@
 #include "cluster-config/ctl/commands/doctor/diagnosis.h"
 
 /* Whether the answer came from a node of this deployment. A restore by hand keeps the nodes' ids,
- * so the generation must match too. The generation may also match a public endpoint's answer,
- * because a node of 0.8.0 names no generation in /readyz. */
+ * so the generation must match too. The generation may also match a public endpoint's answer. */
 static bool is_own_node(const struct diagnosis *e, const json_t *answer)
 {
     bool is_member = false, has_generation = false;
