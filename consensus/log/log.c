@@ -13,6 +13,7 @@
  *  - After any failure nothing is tried again: `broken` makes every later call fail. */
 #include "consensus/log/log_private.h"
 
+#include <assert.h>
 #include <errno.h>
 #include <stdlib.h>
 
@@ -155,6 +156,20 @@ int log_check(const struct log *log, struct fault *fault)
     return 0;
 }
 
+void log_assert_invariants(const struct log *log)
+{
+    assert(log->n_segments > 0);
+    assert(log->vote.end.segment <= log_newest(log)->number || log->has_lost_end);
+    if (log->active == NULL) {
+        assert(log->pending.len == 0);
+        return;
+    }
+    assert(log->active == log_newest(log));
+    assert(log->synced <= log->written && log->written + log->pending.len == log->active->end);
+    assert(log->active->end <= log->active_bytes);
+    assert(log->active->end == SEGMENT_HEADER || log->vote.end.segment == log->active->number);
+}
+
 /* Blocks that are reserved but were never written cost each sync of theirs a write of the file's
  * metadata: a commit of the file system's journal, where there is one, which may wait for all that
  * other files have dirty, such as a checkpoint. So zeros are written ahead of the entries, once for
@@ -222,6 +237,7 @@ int log_flush_and_sync(struct log *log, struct fault *fault)
 
 static void activate(struct log *log, struct log_segment *s, uint32_t bytes)
 {
+    assert(log->pending.len == 0 && log->synced == log->written);
     log->active = s;
     log->active_bytes = bytes;
     log->written = s->end;
@@ -384,6 +400,7 @@ int log_append(struct log *log, const struct log_entry *entries, size_t n, struc
             return log_break(log, fault);
         }
     }
+    log_assert_invariants(log);
     return 0;
 }
 
@@ -392,10 +409,11 @@ int log_sync(struct log *log, struct fault *fault)
     if (log_check(log, fault) != 0) {
         return -1;
     }
-    if (log_flush_and_sync(log, fault) == 0 || MUTANT(log, MUTANT_IGNORE_SYNC)) {
-        return 0;
+    if (log_flush_and_sync(log, fault) != 0 && !MUTANT(log, MUTANT_IGNORE_SYNC)) {
+        return log_break(log, fault);
     }
-    return log_break(log, fault);
+    assert(log->pending.len == 0 && log->synced == log->written);
+    return 0;
 }
 
 int log_set_vote(struct log *log, uint64_t term, uint64_t vote, struct fault *fault)
@@ -413,5 +431,6 @@ int log_set_vote(struct log *log, uint64_t term, uint64_t vote, struct fault *fa
     log->term = term;
     log->candidate = vote;
     pthread_mutex_unlock(&log->lock);
+    log_assert_invariants(log);
     return 0;
 }

@@ -18,6 +18,7 @@ static int remove_segment(struct log *log, struct log_segment *s, struct fault *
 
     /* The removal would leave a gap after segments that were not opened. */
     assert(log->unopened_from == 0 && log->damaged_through == 0);
+    assert(s == log->segments[0] && log->n_segments > 1);
     memcpy(name, s->name, sizeof name);
     log_segment_drop(log, s);
     rv = log->disk->remove(log->disk->impl, name);
@@ -33,6 +34,7 @@ static int store_manifest(struct log *log, const struct log_snapshot *snapshot,
     struct manifest m;
     int rv;
 
+    assert(log->pending.len == 0 && log->synced == log->written);
     manifest_init(&m);
     log_snapshot_copy(&m.snapshot, snapshot);
     m.first_segment = first_segment;
@@ -71,6 +73,7 @@ static int restart(struct log *log, const struct log_snapshot *snapshot, struct 
     log->last = log->manifest.snapshot.index;
     pthread_mutex_unlock(&log->lock);
     log->last_term = log->manifest.snapshot.term;
+    log_assert_invariants(log);
     return disk_sync_names(log->disk, fault);
 }
 
@@ -244,6 +247,7 @@ int log_cut_before(struct log *log, uint64_t index, struct fault *fault)
     if (log_flush_and_sync(log, fault) != 0 || cut_before(log, index, fault) != 0) {
         return log_break(log, fault);
     }
+    log_assert_invariants(log);
     return 0;
 }
 

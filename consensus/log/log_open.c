@@ -461,6 +461,7 @@ int log_open(struct log **out, struct disk *disk, const struct log_identity *ide
         log_close(log);
         return -1;
     }
+    log_assert_invariants(log);
     log->term = log->vote.term;
     log->candidate = log->vote.vote;
     report(reporter, LEVEL_INFO, "log", "log opened",

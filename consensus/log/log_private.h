@@ -78,6 +78,8 @@ int log_segment_begin(struct log *log, uint64_t next_index, bool restart, uint32
 int log_flush_and_sync(struct log *log, struct fault *fault);
 /* -1 with the fault of the change that broke the log, if one did. */
 int log_check(const struct log *log, struct fault *fault);
+/* Asserts the invariants of log.c, which hold after every change that has succeeded. */
+void log_assert_invariants(const struct log *log);
 /* Remembers the first failure; gives back -1 with the fault in any case. */
 int log_break(struct log *log, const struct fault *fault);
 

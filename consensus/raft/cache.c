@@ -1,5 +1,6 @@
 #include "consensus/raft/cache.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "statemachine/base/alloc.h"
@@ -31,6 +32,7 @@ struct blob *blob_keep(struct blob *b)
 
 void blob_release(struct blob *b)
 {
+    assert(b->references > 0);
     if (--b->references == 0) {
         free(b);
     }
@@ -56,6 +58,7 @@ static void drop(struct cache *c, uint64_t index)
 {
     struct cache_entry *e = slot(c, index);
 
+    assert(e->blob != NULL && e->blob->len <= c->bytes);
     c->bytes -= e->blob->len;
     blob_release(e->blob);
     e->blob = NULL;
@@ -87,6 +90,7 @@ void cache_append(struct cache *c, const struct cache_entry *e)
     if (c->next - c->first == c->capacity) {
         grow(c);
     }
+    assert(slot(c, c->next)->blob == NULL);
     *slot(c, c->next) = *e;
     c->bytes += e->blob->len;
     c->next++;

@@ -3,6 +3,7 @@
  * then the commit index, then a configuration that became committed by it. */
 #include "consensus/raft/driver_private.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "consensus/raft/message.h"
@@ -47,6 +48,7 @@ static int take_entries(struct driver *d, struct raft_update *update, struct fau
     unsigned n = update->entries.n;
     unsigned i;
 
+    assert(!driver_is_leader(d) || index > cache_last(d->cache)); /* a leader only appends */
     w->entries = xcalloc(n, sizeof *w->entries);
     pending->blobs = xcalloc(n, sizeof *pending->blobs);
     if (index <= cache_last(d->cache)) {
@@ -89,7 +91,7 @@ static int commit_configuration(struct driver *d, struct fault *fault)
 }
 
 /* How much shorter election time-outs are while the leader is known to be gone. */
-enum { HURRY = 5, HURRIED_TRIES = 3 };
+enum { HURRY = 5 };
 
 /* While the leader is gone or unknown, time-outs are short; with a leader they are the configured
  * ones, which its heartbeats must stay within however loaded the machine is. Also the configured
@@ -193,6 +195,7 @@ int driver_step(struct driver *d, struct raft_event *event, struct fault *fault)
     struct raft_update update;
     int rv;
 
+    driver_check_event(d, event);
     memset(&update, 0, sizeof update);
     event->time = d->now_ms;
     rv = raft_step(&d->raft, event, &update);
@@ -206,6 +209,9 @@ int driver_step(struct driver *d, struct raft_event *event, struct fault *fault)
     rv = process(d, &update, fault);
     d->answers_stale = false;
     d->asked = NULL;
+    if (rv == 0) {
+        driver_check_state(d);
+    }
     return rv;
 }
 
@@ -237,6 +243,8 @@ int driver_open(struct driver **driver, const struct driver_options *options, st
     roster_init(&d->roster, options->id, options->address, options->transport, options->reporter);
     log_snapshot_copy(&d->snapshot, log_snapshot(log));
     d->first_index = log_first_index(log);
+    d->durable_term = log_term(log);
+    d->durable_vote = log_vote(log);
     d->cache = cache_new(log_last_index(log) + 1, options->cache_bytes);
     if (raft_init(&d->raft, NULL, NULL, options->id, d->address) != 0) {
         abort_with("out of memory");
@@ -343,9 +351,12 @@ int driver_tick(struct driver *d, uint64_t now_ms, struct fault *fault)
         hurry(d, false);
     }
     return_to_pre_vote(d);
+    const uint64_t term = driver_term(d);
+
     if (driver_step(d, &event, fault) != 0) {
         return -1;
     }
+    assert(driver_term(d) == term || driver_is_leader(d)); /* a pre-vote comes before a new term */
     if (!led || !driver_is_leader(d)) {
         return 0;
     }
@@ -453,7 +464,12 @@ int driver_written(struct driver *d, uint64_t now_ms, struct storage_write *w, s
     if (awaits_vote(d) && w->number == d->vote_write) {
         d->raft.election_timer_start = now_ms;
     }
+    assert(w->number > d->durable && w->number <= d->submitted);
     d->durable = w->number;
+    if (w->kind == STORAGE_VOTE) {
+        d->durable_term = w->term;
+        d->durable_vote = w->vote;
+    }
     driver_flush(d);
     switch (w->kind) {
     case STORAGE_ENTRIES:

@@ -1,7 +1,7 @@
 /* The driver's inside, shared by driver.c (events and updates), driver_start.c (the first event),
  * driver_guard.c (what may come in), driver_send.c (what goes out), driver_members.c (changes of
  * members), driver_snapshot.c (manifests and installs), driver_lead.c (transfers), driver_read.c
- * (read probes) and driver_hold.c (what is not cut). */
+ * (read probes), driver_hold.c (what is not cut) and driver_check.c (assertions). */
 #ifndef FLORIN_DRIVER_PRIVATE_H
 #define FLORIN_DRIVER_PRIVATE_H
 
@@ -25,6 +25,9 @@ struct pending_entries {
     struct blob **blobs;
     size_t n;
 };
+
+/* After so many elections that came to nothing, time-outs are no longer shortened. */
+enum { HURRIED_TRIES = 3 };
 
 enum { INSTALL_NONE, INSTALL_FETCHING, INSTALL_WRITING };
 
@@ -80,6 +83,7 @@ struct driver {
     uint64_t leader_commit; /* in the last append that came from a leader */
     uint64_t submitted;     /* storage writes: last number given, last number durable */
     uint64_t durable;
+    uint64_t durable_term, durable_vote;   /* what the disk has */
     uint64_t vote_write;                   /* messages wait for this write */
     bool answers_stale;                    /* the message that is being taken is of an older term */
     const struct raft_request_vote *asked; /* ... is this; else NULL */
@@ -124,6 +128,10 @@ struct driver {
     bool was_leader;
     bool hurried;           /* no leader, or its link is down: short election time-outs */
     unsigned hurried_tries; /* elections that came to nothing since then */
+
+    struct {
+        uint64_t term, commit;
+    } checked; /* as of the last driver_check_state */
 };
 
 /* driver.c */
@@ -131,6 +139,12 @@ int driver_step(struct driver *d, struct raft_event *event, struct fault *fault)
 uint64_t driver_submit_write(struct driver *d, struct storage_write *w);
 struct storage_write *driver_new_write(enum storage_kind kind);
 void driver_take_vote(struct driver *d); /* the core's term and vote are to be durable */
+
+/* driver_check.c: each driver_check_ function ends the process if an assertion fails. */
+bool driver_vote_is_durable(const struct driver *d); /* the core's term and vote */
+void driver_check_event(const struct driver *d, const struct raft_event *event);
+void driver_check_state(struct driver *d); /* after each event */
+void driver_check_outgoing(const struct driver *d, const struct raft_message *m);
 
 /* driver_start.c */
 int driver_start(struct driver *d, struct log *log, struct fault *fault);

@@ -17,6 +17,7 @@ static void send_frame(struct driver *d, uint64_t peer, enum room_version subtyp
 {
     struct bytes frame = {0};
 
+    assert(term >= driver_term(d)); /* nothing may confirm a deposed leader */
     bytes_append_u8(&frame, subtype);
     bytes_append_u64(&frame, term);
     bytes_append_u64(&frame, number);
@@ -99,6 +100,7 @@ bool driver_read_probe_confirmed(struct driver *d, uint64_t number)
         echoes += (votes || MUTANT(&d->options, MUTANT_READ_STANDBYS)) &&
                   (s->id == d->options.id || read_peer(d, i)->echoed >= number);
     }
+    assert(echoes <= voters);
     return echoes + MUTANT(&d->options, MUTANT_READ_MINORITY) > voters / 2;
 }
 
@@ -112,6 +114,7 @@ uint64_t driver_read_index(const struct driver *d)
 int driver_announce_commit(struct driver *d, struct fault *fault)
 {
     assert(driver_read_index(d) != 0);
+    assert(d->commit >= d->led_from); /* the heartbeats give that entry this leader's term */
     for (unsigned i = 0; i < d->raft.configuration.n; i++) {
         struct read_peer *p = read_peer(d, i);
         raft_index match = 0;

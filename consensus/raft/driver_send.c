@@ -2,6 +2,7 @@
  * that they follow from is durable. */
 #include "consensus/raft/driver_private.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -20,6 +21,7 @@ static void post(struct driver *d, uint64_t peer, const struct bytes *frame)
     struct outgoing *o;
 
     if (d->out_first == NULL && d->vote_write <= d->durable) {
+        assert(driver_vote_is_durable(d));
         d->options.transport.send(d->options.transport.impl, peer, FRAME_RAFT,
                                   (struct slice){(const char *)frame->base, frame->len});
         return;
@@ -42,6 +44,7 @@ void driver_flush(struct driver *d)
         struct outgoing *o = d->out_first;
         d->out_first = o->next;
         d->n_out--;
+        assert((d->out_first == NULL) == (d->n_out == 0));
         if (d->out_first == NULL) {
             d->out_last = &d->out_first;
         }
@@ -211,6 +214,7 @@ int driver_send_messages(struct driver *d, struct raft_message *messages, unsign
         if (rv != 0) {
             break;
         }
+        driver_check_outgoing(d, m);
         if (m->type == RAFT_APPEND_ENTRIES) {
             rv = send_append(d, m->server_id, &m->append_entries, fault);
         } else if (m->type == RAFT_INSTALL_SNAPSHOT) {

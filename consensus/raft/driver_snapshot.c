@@ -2,6 +2,7 @@
  * states that came from another node. Never both at a time. */
 #include "consensus/raft/driver_private.h"
 
+#include <assert.h>
 #include <sys/param.h>
 
 #include "consensus/raft/message.h"
@@ -147,6 +148,7 @@ static int announce_snapshot(struct driver *d, uint64_t first_index, struct faul
 
 int driver_manifest_written(struct driver *d, struct storage_write *w, struct fault *fault)
 {
+    assert(w->snapshot.index > d->snapshot.index && w->snapshot.index <= d->snapshot_writing);
     d->snapshot_writing = d->snapshot_writing > w->snapshot.index ? d->snapshot_writing : 0;
     log_snapshot_copy(&d->snapshot, &w->snapshot);
     return announce_snapshot(d, w->cut_before, fault);
@@ -242,6 +244,7 @@ int driver_receive_install(struct driver *d, uint64_t peer, struct raft_message 
         message_release(m);
         return 0;
     }
+    assert(!d->install_orphaned); /* its message would be lost */
     d->install = INSTALL_FETCHING;
     d->install_message = *m;
     d->install_peer = peer;

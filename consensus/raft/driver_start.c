@@ -1,6 +1,8 @@
 /* The core's beginning: what the log and its snapshot hold becomes one RAFT_START event. */
 #include "consensus/raft/driver_private.h"
 
+#include <assert.h>
+
 #include "consensus/raft/message.h"
 #include "statemachine/base/alloc.h"
 
@@ -150,6 +152,7 @@ int driver_start(struct driver *d, struct log *log, struct fault *fault)
     }
     rv = driver_step(d, &event, fault);
     d->started = rv == 0;
+    assert(rv != 0 || !driver_is_leader(d) || driver_term(d) > d->durable_term);
 out:
     release_entries(&s);
     return rv;

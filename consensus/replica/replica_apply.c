@@ -1,6 +1,7 @@
 /* Applying: committed entries run on the state machine in order, outcomes go to whoever waits. */
 #include "consensus/replica/replica_private.h"
 
+#include <assert.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
@@ -108,7 +109,9 @@ static void answer_group(struct replica *r, struct group *g)
         struct work *w = g->parts[i].work;
 
         w->answered += g->parts[i].n;
+        assert(w->answered <= w->proposed);
         if (w->answered == w->n_commands) {
+            assert(w->place == WORK_IN_LOG);
             work_finish(r, w, RESULT_OK);
         }
     }
@@ -161,6 +164,7 @@ int replica_apply(struct replica *r, bool *again, struct fault *fault)
             *again = true;
             return 0;
         }
+        assert(driver_is_committed_and_stored(r->driver, r->applied + 1));
         if (driver_entry(r->driver, r->applied + 1, &e, fault) != 0 ||
             apply_entry(r, &e, fault) != 0) {
             return -1;
@@ -212,6 +216,7 @@ static int answer_query(struct replica *r, struct work *w, struct fault *fault)
     struct fault why;
     bool broken = false;
 
+    assert(w->place == WORK_DUE && w->wait_index <= r->applied);
     bytes_clear(work_out(w));
     int rc = fsm->query(fsm->impl, replica_time_ms(r), work_in(w), work_out(w), &broken, &why);
 

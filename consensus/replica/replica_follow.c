@@ -3,6 +3,7 @@
  * what followers send while leading. */
 #include "consensus/replica/replica_private.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 /* A frame of forwarded work is closed at this size; one ticket always fits a frame. */
@@ -72,6 +73,7 @@ void replica_follow(struct replica *r)
     struct work *w;
     struct work *next;
 
+    assert(r->term_led == 0);
     if (r->sent_to != 0 && r->sent_to != leader) {
         replica_recall(r);
         r->retry_at_ms = 0;
@@ -152,6 +154,7 @@ static void finish_denied(struct replica *r, struct work *w, enum ticket_result 
 
 static void take_result(struct replica *r, struct work *w, const struct forward_result *result)
 {
+    assert(w->place == WORK_SENT);
     switch (result->status) {
     case FORWARD_OK:
         bytes_clear(work_out(w));

@@ -1,13 +1,17 @@
 /* Checks the invariants that hold between any two calls of a replica.
  *
  * A replica keeps counts beside its lists of work, and a wrong count may do its harm only much
- * later. The simulator therefore checks the replica as it runs, so that a seed fails near the
- * cause. A check walks every list, which is why a real node makes none.
+ * later. So every node asserts, after each pump, what it can check without walking a list
+ * (replica_check). These assertions concern only the replica's own state, because a peer, a client
+ * or a disk must not be able to end the process.
  *
- * The invariants are: no entry is applied unless it is committed and stored, or came with a
+ * The simulator also walks the lists (replica_invariants), so that a seed fails near the cause. It
+ * checks that: no entry is applied unless it is committed and stored, or came with a
  * checkpoint; each piece of work is on the list that it names; the counts agree with the lists; and
  * a group of commands is open only in the term that this node leads. */
 #include "consensus/replica/replica_invariants.h"
+
+#include <assert.h>
 
 #include "consensus/replica/replica_private.h"
 
@@ -68,4 +72,29 @@ const char *replica_invariants(const struct replica *r)
     const char *broken = check_work(r);
 
     return broken != NULL ? broken : check_groups(r);
+}
+
+void replica_check(struct replica *r)
+{
+    size_t works = 0;
+
+    assert(r->applied >= r->checked.applied);
+    assert((int64_t)(r->next_request - r->checked.next_request) >= 0); /* the numbers may wrap */
+    r->checked.applied = r->applied;
+    r->checked.next_request = r->next_request;
+
+    for (enum work_place place = 0; place < WORK_PLACES; place++) {
+        assert((r->places[place].first == NULL) == (r->places[place].n == 0));
+        works += r->places[place].n;
+    }
+    assert(r->forwarded_now <= works);
+    assert(r->forwarded_now > 0 || r->forwarded_bytes == 0);
+    assert((r->group_first == NULL) == (r->groups_open == 0));
+    assert(r->groups_open > 0 || (r->open_bytes == 0 && r->places[WORK_IN_LOG].n == 0));
+    assert(r->transfer == NULL || r->transfer->place == WORK_READING);
+    if (r->term_led == 0) {
+        assert(r->groups_open == 0 && r->places[WORK_READING].n == 0);
+    } else {
+        assert(r->places[WORK_SENT].n == 0);
+    }
 }

@@ -11,6 +11,7 @@
  */
 #include "consensus/replica/replica_private.h"
 
+#include <assert.h>
 #include <sys/param.h>
 
 enum { PATIENCE_MS = 2500, ANSWER_MS = 400 };
@@ -135,6 +136,7 @@ static int begin_transfer(struct replica *r, struct work *w, struct fault *fault
     }
     report(r->options.driver.reporter, LEVEL_INFO, "consensus", "handing leadership over, as asked",
            "to=%llu request=%s", (unsigned long long)target, work_name(w));
+    assert(r->transfer == NULL);
     r->transfer = w;
     work_move(r, w, WORK_READING);
     w->wait_index = UINT64_MAX;

@@ -1,6 +1,7 @@
 /* A piece of work's life: a ticket, or a follower's request, from its coming to its answer. */
 #include "consensus/replica/replica_private.h"
 
+#include <assert.h>
 #include <stdlib.h>
 
 #include "statemachine/base/alloc.h"
@@ -9,6 +10,9 @@ enum { SWEEP_EVERY_MS = 100 };
 
 static void list_remove(struct work_list *list, struct work *w)
 {
+    assert(list->n > 0);
+    assert((w->previous != NULL ? w->previous->next : list->first) == w);
+    assert((w->next != NULL ? w->next->previous : list->last) == w);
     *(w->previous != NULL ? &w->previous->next : &list->first) = w->next;
     *(w->next != NULL ? &w->next->previous : &list->last) = w->previous;
     w->next = w->previous = NULL;
@@ -31,8 +35,33 @@ static void list_prepend(struct work_list *list, struct work *w)
     list->n++;
 }
 
+/* Whether the work is in the state that the list stands for. */
+static bool belongs(const struct work *w, enum work_place place)
+{
+    switch (place) {
+    case WORK_IN_LOG:
+        return w->place == WORK_WAITING && w->kind == TICKET_COMMANDS &&
+               w->proposed == w->n_commands;
+    case WORK_READING:
+        return w->place == WORK_WAITING;
+    case WORK_SENT:
+        return w->place == WORK_WAITING && w->proposed == 0;
+    case WORK_DUE:
+        return w->kind == TICKET_QUERY || w->kind == TICKET_STALE_QUERY;
+    default:
+        return w->proposed == 0;
+    }
+}
+
+/* Whether an open group may still point to the work. */
+static bool is_in_group(const struct replica *r, const struct work *w)
+{
+    return w->kind == TICKET_COMMANDS && w->answered < w->proposed && r->group_first != NULL;
+}
+
 void work_move(struct replica *r, struct work *w, enum work_place place)
 {
+    assert(belongs(w, place));
     list_remove(&r->places[w->place], w);
     w->place = place;
     list_append(&r->places[place], w);
@@ -40,6 +69,7 @@ void work_move(struct replica *r, struct work *w, enum work_place place)
 
 void work_move_front(struct replica *r, struct work *w, enum work_place place)
 {
+    assert(belongs(w, place));
     list_remove(&r->places[w->place], w);
     w->place = place;
     list_prepend(&r->places[place], w);
@@ -69,6 +99,7 @@ struct work *work_new(struct replica *r, enum ticket_kind kind)
     struct work *w = xcalloc(1, sizeof *w);
 
     w->kind = kind;
+    w->probes_before = r->read_probes.sent;
     w->place = WORK_WAITING;
     list_append(&r->places[WORK_WAITING], w);
     return w;
@@ -78,6 +109,7 @@ void work_restart(struct replica *r, struct work *w)
 {
     struct slice in = work_in(w);
 
+    assert(!is_in_group(r, w));
     bytes_clear(work_out(w));
     w->rest = cursor_of(in.base, in.len);
     w->proposed = 0;
@@ -91,6 +123,7 @@ void work_restart(struct replica *r, struct work *w)
 
 static void work_free(struct replica *r, struct work *w)
 {
+    assert(!is_in_group(r, w));
     list_remove(&r->places[w->place], w);
     if (r->transfer == w) {
         r->transfer = NULL;
@@ -110,6 +143,7 @@ void work_finish_forwarded(struct replica *r, struct work *w, enum forward_statu
     if (status == FORWARD_OK || status == FORWARD_REFUSED) {
         result.bytes = (struct slice){(const char *)w->out.base, w->out.len};
     }
+    assert(w->ticket == NULL && r->forwarded_now > 0 && r->forwarded_bytes >= w->in.len);
     replica_say_forwarded(r, w, status);
     if (result.bytes.len > RESULT_WHOLE_MAX) {
         result_parts_add(&r->large_results, w->peer, w->request, &w->out, w->deadline_ms);
@@ -134,6 +168,9 @@ void work_finish(struct replica *r, struct work *w, enum ticket_result result)
         [RESULT_UPGRADE_REQUIRED] = FORWARD_UPGRADE_REQUIRED,
     };
 
+    if (result == RESULT_UNAVAILABLE || result == RESULT_OVERLOADED || result == RESULT_NO_ROOM) {
+        assert(!w->maybe_logged && w->proposed == 0); /* these promise that no log has it */
+    }
     if (w->ticket == NULL) {
         work_finish_forwarded(r, w, statuses[result]);
         return;

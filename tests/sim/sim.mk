@@ -1,4 +1,4 @@
-.PHONY: sim sim-guards sim-mutants
+.PHONY: sim sim-guards sim-mutants sim-assertions
 
 tests: $(SIM)
 
@@ -13,7 +13,17 @@ sim: $(SIM) ## run the deterministic simulator: SEED=n or SEEDS=a..b
 sim-guards: $(SIM) ## run a scripted simulation for each safety check of the Raft driver
 	@$(SIM) --guards | sed '$$s/^/sim-guards: /'
 
+# An assertion would catch many a mutant first, and so hide a check of the simulator that has broken.
+ifdef WITHOUT_ASSERTIONS
+$(CONSENSUS_OBJECTS): CFLAGS += -DNDEBUG -Wno-unused -Wno-unused-parameter
+endif
+
 sim-mutants: ## check that the simulator detects injected bugs; SEEDS=a..b always tries seeds too
+	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/sim-mutants DEFINES=-DFLORIN_MUTANTS \
+	    WITHOUT_ASSERTIONS=1 $(BUILD)/sim-mutants/tests/sim/sim
+	@$(BUILD)/sim-mutants/tests/sim/sim --mutants $(if $(SEEDS),--seeds $(SEEDS)) --jobs $(JOBS)
+
+sim-assertions: ## count the injected bugs of consensus/ that trip its own assertions: SEEDS=a..b
 	@$(MAKE) --no-print-directory -j$(JOBS) BUILD=$(BUILD)/mutants DEFINES=-DFLORIN_MUTANTS \
 	    $(BUILD)/mutants/tests/sim/sim
-	@$(BUILD)/mutants/tests/sim/sim --mutants $(if $(SEEDS),--seeds $(SEEDS)) --jobs $(JOBS)
+	@tests/sim/assertions.sh $(BUILD)/mutants/tests/sim/sim $(or $(SEEDS),1..20) $(JOBS)
