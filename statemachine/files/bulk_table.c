@@ -60,7 +60,8 @@ static int find_own_columns(struct bulk_table *b, struct fault *fault)
     int notices;
 
     if (csv_table_find_first(t, "notices", &notices, fault) != 0 ||
-        (notices != CSV_NO_COLUMN && csv_table_find_first(t, "state", &b->state, fault) != 0)) {
+        (notices != CSV_NO_COLUMN && csv_table_find_first(t, "state", &b->state, fault) != 0) ||
+        (b->state != CSV_NO_COLUMN && csv_table_find_first(t, "code", &b->code, fault) != 0)) {
         return -1;
     }
     if (!b->form->resolves) {
@@ -138,7 +139,8 @@ static int list_causes(struct bulk_table *b, struct fault *fault)
 int bulk_table_open(struct bulk_table *b, FILE *file, const struct bulk_form *form,
                     struct csv_options options, struct fault *fault)
 {
-    *b = (struct bulk_table){form, .seq = CSV_NO_COLUMN, .state = CSV_NO_COLUMN};
+    *b = (struct bulk_table){form, .seq = CSV_NO_COLUMN, .state = CSV_NO_COLUMN,
+                             .code = CSV_NO_COLUMN};
     options.is_column = is_column;
     options.context = form;
     options.one_cell_is_row = !form->moves_money;

@@ -19,7 +19,7 @@ struct bulk_table {
     const struct bulk_form *form;
     struct csv_table table;
     int columns[BULK_COLUMNS];
-    int seq, state;        /* the columns of the report and of a saved result, or CSV_NO_COLUMN */
+    int seq, state, code;  /* the columns of the report and of a saved result, or CSV_NO_COLUMN */
     bool names_minor_unit; /* the header of the amounts is one such as cashback_cents */
 };
 

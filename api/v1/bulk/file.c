@@ -38,6 +38,11 @@ static int is_wanted(const struct reader *r)
 {
     const struct slice text = csv_text(&r->found.table, r->found.state);
 
+    /* Such a row has been booked with another amount, so a new job would pay it a second time. */
+    if (slice_is(csv_text(&r->found.table, r->found.code),
+                 verdict_code(VERDICT_IDEMPOTENCY_CONFLICT))) {
+        return 0;
+    }
     for (enum bulk_row_state state = 0; state < BULK_ROW_STATES; state++) {
         if (slice_is(text, bulk_row_state_name(state))) {
             return bulk_moves_money(r->file->operation)

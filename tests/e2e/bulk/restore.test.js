@@ -1,11 +1,11 @@
-// A job that runs while a shard other than the home shard is restored.
+// Jobs on two shards, of which one is restored.
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 
 import { once, restoreInto } from '../shards/restoring.js';
 import { nextMillisecond } from '../staff/desk.js';
 import { startShards } from '../support/shards.js';
-import { complete, csvOf, fundsOf, reason, resultOf, run } from './support.js';
+import { complete, csvOf, fundsOf, reason, resultOf, rowsOf, run } from './support.js';
 
 const site = await startShards(2, { nodes: 1 });
 after(() => site.stop());
@@ -42,4 +42,33 @@ test('a restore of any shard stops a job, also one that began after the backup',
   }
   assert.equal((await resultOf(home, 'release')).already_done, 1);
   assert.deepEqual(await fundsOf(home, 'lucky'), { available: 100_00000n, held: 0n, bonus: 0n, debt: 0n });
+  await s2.open();
+});
+
+test('a job that takes the name of a lost one shows the rows that were booked with another amount', async () => {
+  for (const player of ['edited', 'same']) await site.addPlayer(player, 's2', '100');
+  await site.addPlayer('lost', 'home', '100');
+  home.write('operator.key', home.keys.operator);
+  const backup = home.path('home.backup');
+  await home.ctlOk('backup', backup, '--shard', 'home');
+  const jobOf = (id, csv) => ({ id, operation: 'correction', reason, file: { currency: 'EUR', csv } });
+  const paying = (amount) => jobOf('cashback', `player,amount\nedited,${amount}\nlost,${amount}\nsame,5\n`);
+  await complete(home, 'platform', paying('10'));
+  const [{ seq }] = await rowsOf(home, 'cashback');
+  await restoreInto(home, backup, ['--closed']);
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  await home.open();
+
+  const { preview } = await post('', { ...paying('12'), dry_run: true });
+  assert.deepEqual([preview.applied, preview.ran_before, preview.causes], [1, 1, { idempotency_conflict: 1 }]);
+  const result = await complete(home, 'platform', paying('12'));
+  assert.deepEqual([result.applied, result.refused, result.totals[0].amount], [2, 1, '17.00000']);
+  const rows = await rowsOf(home, 'cashback');
+  assert.deepEqual(rows[0], { player: 'edited', currency: 'EUR', amount: '12.00000', state: 'refused', code: 'idempotency_conflict', seq });
+
+  const saved = csvOf(['player', 'amount', 'state', 'code', 'notices'], [...rows, { player: 'same', amount: '1', state: 'waiting' }]);
+  assert.equal((await complete(home, 'platform', jobOf('rest', saved))).rows, 1);
+  for (const [player, available] of [['edited', 110_00000n], ['lost', 112_00000n], ['same', 106_00000n]]) {
+    assert.equal((await fundsOf(home, player)).available, available);
+  }
 });

@@ -41,6 +41,7 @@ export const NOTICES = {
 /** @type {Params} By code. */
 const REFUSALS = {
   decide_singly: 'Must be decided on its own page',
+  idempotency_conflict: 'An earlier job of this name has booked something else',
   other_win: 'Does not match the win',
   stale: 'The play has changed',
   too_many_rows: 'Too many rows for this player: needs a further job',
