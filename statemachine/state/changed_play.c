@@ -4,12 +4,15 @@
  *   0 'p' id        u64 last member, u64 decided seq, u32 members, u8 has_result
  *   0 'm' id seq    u64 the member before it
  *   0 'e' seq       u64 id of the entry's play; an earlier play's list still has the entry
+ *   0 'i' id        u64 the play's seq in the index of open plays, or 0
  *   0 'r' seq       u64 seq of the record that has closed the entry's exception
  *   a round's key and an empty text    u64 id of the round's newest play */
 #include "statemachine/state/changed_play.h"
 
+#include <stdlib.h>
 #include <sys/param.h>
 
+#include "statemachine/state/open_plays.h"
 #include "statemachine/state/state_private.h"
 
 static struct slice key_of(char kind, uint64_t first, uint64_t second, char out[static 18])
@@ -98,8 +101,16 @@ int changed_play_of_round(const struct state *s, const struct record *member, st
     return follow(s, key_of_round(member, round, key), play, fault);
 }
 
+static void touch(struct state *s, uint64_t id)
+{
+    if (id != 0 && s->touched.is_noted) {
+        bytes_append(&s->touched.ids, &id, sizeof id);
+    }
+}
+
 void changed_play_put(struct state *s, const struct changed_play *play)
 {
+    touch(s, play->id);
     bytes_clear(&s->value);
     bytes_append_u64(&s->value, play->last_member);
     bytes_append_u64(&s->value, play->decided_seq);
@@ -111,14 +122,19 @@ void changed_play_put(struct state *s, const struct changed_play *play)
 int changed_play_add(struct state *s, struct changed_play *play, uint64_t seq, struct fault *fault)
 {
     const int rc = get_number(s, KEY('m', play->id, seq), &(uint64_t){0}, fault);
+    uint64_t former_id;
 
+    if (rc < 0 || get_number(s, KEY('e', seq, 0), &former_id, fault) < 0) {
+        return -1;
+    }
+    touch(s, former_id);
     put_number(s, KEY('e', seq, 0), play->id);
     if (rc == 0 && play->n_members < CHANGED_PLAY_MAX) {
         put_number(s, KEY('m', play->id, seq), play->last_member);
         play->last_member = seq;
         play->n_members++;
     }
-    return rc < 0 ? -1 : 0;
+    return 0;
 }
 
 void changed_play_put_round(struct state *s, const struct record *member, struct slice round,
@@ -238,8 +254,11 @@ int changed_play_is_disputed(const struct state *s, const struct changed_play *p
     return rc;
 }
 
+/* Ends early if the play is open at `last_seq`, and only v->open_seq is then right. Pass 0 for the
+ * whole sum. */
 static int sum_versions(const struct state *s, const struct changed_play *play,
-                        struct slice currency, struct versions *v, struct fault *fault)
+                        struct slice currency, uint64_t last_seq, struct versions *v,
+                        struct fault *fault)
 {
     uint64_t newest_seq = 0, row_seq = 0, seq = play->last_member;
     struct play_member m;
@@ -252,9 +271,12 @@ static int sum_versions(const struct state *s, const struct changed_play *play,
         v->difference_minor += slice_equal(m.entry.record.currency, currency) ? added_minor : 0;
         newest_seq = is_later(&m) ? MAX(newest_seq, m.entry.record.seq) : newest_seq;
         row_seq = MAX(row_seq, row_of(&m));
-    }
-    if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
-        v->open_seq = row_seq;
+        if (v->n_held > 0 || (v->n_voided > 0 && newest_seq > play->decided_seq)) {
+            v->open_seq = row_seq;
+        }
+        if (last_seq != 0 && v->open_seq == last_seq) {
+            return 0;
+        }
     }
     return rc;
 }
@@ -262,7 +284,7 @@ static int sum_versions(const struct state *s, const struct changed_play *play,
 int changed_play_versions(const struct state *s, const struct changed_play *play,
                           struct versions *v, struct fault *fault)
 {
-    return sum_versions(s, play, slice_of(""), v, fault);
+    return sum_versions(s, play, slice_of(""), 0, v, fault);
 }
 
 int changed_play_member_of(const struct state *s, const struct record *r, uint64_t *seq,
@@ -308,9 +330,103 @@ int changed_play_versions_at(const struct state *s, const struct record *r, stru
         }
     }
     if (rc == 1 && row_of(&m) == r->seq) {
-        return sum_versions(s, &play, r->currency, v, fault);
+        return sum_versions(s, &play, r->currency, 0, v, fault);
     }
     return rc < 0 ? -1 : 0;
+}
+
+/* ---- The index of open plays ---- */
+
+/* The seq that the index must have for the play, or 0. A hold from below level 11 has no row. */
+static int find_row(const struct state *s, uint64_t id, uint64_t *seq, struct fault *fault)
+{
+    struct changed_play play;
+    struct versions v;
+    struct record r;
+    const int rc =
+        layers_get(&s->layers, TABLE_REFERENCE, KEY('p', id, 0), &(struct slice){0}, fault);
+
+    *seq = 0;
+    if (rc != 1) {
+        return rc; /* a draft has begun the play, and was dropped */
+    }
+    if (changed_play_read(s, id, &play, fault) != 0 ||
+        sum_versions(s, &play, slice_of(""), s->seq, &v, fault) != 0 ||
+        (v.open_seq != 0 && state_record(s, v.open_seq, &r, fault) != 0)) {
+        return -1;
+    }
+    *seq = v.open_seq != 0 && entry_may_stand_for_play(s, &r) ? v.open_seq : 0;
+    return 0;
+}
+
+/* Takes the play's seq out of the index if it has changed, and appends a new one to `opened`. */
+static int move_row(struct state *s, uint64_t id, struct bytes *opened, struct fault *fault)
+{
+    uint64_t before, now;
+
+    if (get_number(s, KEY('i', id, 0), &before, fault) < 0 || find_row(s, id, &now, fault) != 0) {
+        return -1;
+    }
+    if (now == before) {
+        return 0;
+    }
+    put_number(s, KEY('i', id, 0), now);
+    if (now != 0) {
+        bytes_append_u64(opened, now);
+    }
+    return before == 0 ? 0 : open_plays_set(s, before, false, fault);
+}
+
+static int compare_ids(const void *left, const void *right)
+{
+    const uint64_t a = *(const uint64_t *)left, b = *(const uint64_t *)right;
+
+    return (a > b) - (a < b);
+}
+
+/* Adds the plays of the touched members to the touched plays. An entry that a full play could not
+ * list changes nothing. */
+static int touch_plays_of_members(struct state *s, struct fault *fault)
+{
+    const uint64_t *seqs = (const uint64_t *)(const void *)s->touched.members.base;
+
+    for (size_t i = 0; i < s->touched.members.len / sizeof *seqs; i++) {
+        uint64_t id;
+        const int rc = get_number(s, KEY('e', seqs[i], 0), &id, fault) < 0
+                           ? -1
+                           : get_number(s, KEY('m', id, seqs[i]), &(uint64_t){0}, fault);
+
+        if (rc < 0) {
+            return -1;
+        }
+        if (rc == 1) {
+            bytes_append(&s->touched.ids, &id, sizeof id);
+        }
+    }
+    return 0;
+}
+
+/* A row can move from one play to another, so all removals come before the additions. */
+int changed_play_update_index(struct state *s, struct fault *fault)
+{
+    struct bytes opened = {0};
+    int rc = touch_plays_of_members(s, fault);
+    uint64_t *ids = (uint64_t *)(void *)s->touched.ids.base;
+    const size_t n = s->touched.ids.len / sizeof *ids;
+
+    if (n > 1) {
+        qsort(ids, n, sizeof *ids, compare_ids);
+    }
+    for (size_t i = 0; rc == 0 && i < n; i++) {
+        rc = i > 0 && ids[i] == ids[i - 1] ? 0 : move_row(s, ids[i], &opened, fault);
+    }
+    for (struct cursor in = cursor_of(opened.base, opened.len); rc == 0 && in.left > 0;) {
+        rc = open_plays_set(s, cursor_u64(&in), true, fault);
+    }
+    bytes_release(&opened);
+    bytes_clear(&s->touched.ids);
+    bytes_clear(&s->touched.members);
+    return rc;
 }
 
 int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault)

@@ -103,9 +103,14 @@ int changed_play_versions(const struct state *s, const struct changed_play *play
 
 /* The same for the play of `r`, if that can be its open_seq; else *v is zero. This also sets
  * difference_minor: what the provider's version adds to the available funds in the currency of `r`.
- * A report asks this of every later entry and void, so all but the newest cost only a few reads. */
+ * A list asks this of every later entry and void, so all but the newest cost only a few reads. */
 int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
                              struct fault *fault);
+
+/* Brings the index of open plays (open_plays.h) up to date for the plays in s->touched, and empties
+ * that. A play's versions depend only on its own rows and on its members' transactions, and each
+ * put of those is noted there, so no rule maintains the index. Call this after each command. */
+[[nodiscard]] int changed_play_update_index(struct state *s, struct fault *fault);
 
 /* Whether staff have closed the exception of entry `seq`: 1, 0 or -1. */
 int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault);

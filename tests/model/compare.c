@@ -466,7 +466,8 @@ bool compare_all(struct engine *e, struct model *m)
     ok = same_ledger(e, m, &bytes) && same_actions(e, m, &bytes) && compare_players(e, m) &&
          same_histories(e, m, &bytes) && same_transactions(e, m, &bytes) && compare_names(e, m) &&
          compare_lists(e, m, &bytes) && compare_dialects(e, m, &bytes) &&
-         compare_bonuses(e, m, &bytes) && machine_audit(e->f.machine, &e->f.fault) == 0;
+         compare_bonuses(e, m, &bytes) && compare_open_plays(e, m) &&
+         machine_audit(e->f.machine, &e->f.fault) == 0;
     bytes_release(&bytes);
     return ok;
 }

@@ -37,6 +37,8 @@ bool compare_names(struct engine *e, struct model *m);
 bool compare_lists(struct engine *e, struct model *m, struct bytes *bytes);
 /* money/compare.c: the rounds that the last command may have changed. */
 bool compare_touched_rounds(struct engine *e, struct model *m);
+/* voids/compare.c: the index of open plays, in both directions. */
+bool compare_open_plays(struct engine *e, struct model *m);
 /* dialect/compare.c: grants and unallocated payments. */
 bool compare_dialects(struct engine *e, struct model *m, struct bytes *bytes);
 /* bonus/compare.c */

@@ -88,7 +88,7 @@ static void run(const struct script *s, struct result *result, struct coverage *
             coverage_add(seen, &m, s->steps[i].command, o.outcome.verdict);
         }
         if (!compare_new_records(&e, &m, say) || !compare_touched_rounds(&e, &m) ||
-            (i % ASK_EVERY == 0 && !compare_players(&e, &m)) ||
+            (i % ASK_EVERY == 0 && !(compare_players(&e, &m) && compare_open_plays(&e, &m))) ||
             (audit_is_due(&e, &m) && machine_audit(e.f.machine, &e.f.fault) != 0)) {
             result->same = false;
         }

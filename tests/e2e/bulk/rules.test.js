@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { writeWorkbook } from '../files/workbook.js';
+import { allRows, reportMetric } from '../reports/support.js';
 import { correction, euros, hire, nextMillisecond, outcome, payment, unique } from '../staff/desk.js';
 import { addStaff } from '../staff/support.js';
 import { DAY_S, fakeClock } from '../support/clock.js';
@@ -222,6 +223,45 @@ test("a play stays listed when a round's void joins an earlier play's voids to i
   assert.deepEqual(await listed(), ['-5.00000']); // the reports have now read those voids
   await ok('platform', 'rounds/r/void', { ...staff, id: unique('v') });
   assert.deepEqual(await listed(), ['25.00000']);
+});
+
+test('listing the open plays costs nothing for the voids that need no decision', async () => {
+  const [player, other] = [await newPlayer(), await newPlayer()];
+  const batch = (transactions) => ok('provider', 'batches', { transactions });
+  const winsOf = (who, n) => Array.from({ length: n }, () => ({ type: 'win', id: unique('w'), player: who, currency: 'EUR', amount: '1', round: unique('r') }));
+  const voidAll = async (wins) => {
+    await batch(wins);
+    await complete(cluster, 'platform', ofWins('void', wins.map(({ player, id, amount }) => ({ player, id, amount }))));
+  };
+  const goOn = async (wins) => {
+    const later = wins.map((win) => ({ ...win, id: unique('w') }));
+    await batch(later);
+    return later.map(({ id }) => id);
+  };
+  const [node] = cluster.nodes;
+  const listed = async (more) => (await allRows(node, 'exceptions', { kind: 'after_void', ...more })).map(({ id }) => id);
+  const steps = async () => {
+    const before = await reportMetric(node, 'steps_total');
+    await listed();
+    return await reportMetric(node, 'steps_total') - before;
+  };
+  const earlier = await listed();
+  const [first, last] = [winsOf(player, 300), winsOf(other, 2)]; // more than one question to the ledger returns
+  await voidAll([...first, ...last]);
+  const own = await goOn(first);
+  const before = await steps();
+  await voidAll(winsOf(player, 2000));
+  assert.ok(await steps() < before + 2000, 'reading a void takes several steps');
+
+  const others = await goOn(last);
+  const all = [...earlier, ...own, ...others];
+  for (const limit of [70, 1000]) {
+    assert.deepEqual(await listed({ limit }), all);
+    assert.deepEqual(await listed({ limit, order: 'newest' }), all.toReversed());
+    assert.deepEqual(await listed({ limit, player }), own);
+    assert.deepEqual(await listed({ limit, player, order: 'newest' }), own.toReversed());
+  }
+  assert.deepEqual(await listed({ player: other }), others);
 });
 
 test("a selection finds a win's game as a stop does, and shows what has been withdrawn", async () => {

@@ -38,42 +38,59 @@ static bool find_entry(const struct night *x, unsigned booking, struct entry_ref
 
 /* ---- Staff ---- */
 
-/* The seq of any row `after_void` of the exceptions report, or 0; and that row's id. */
+/* The answer's payload, which borrows from `encoded`. */
+static struct slice ask_machine(struct fixture *f, const struct query *q, struct bytes *encoded)
+{
+    struct bytes question = {0};
+    struct answer a;
+    bool broken;
+
+    query_encode(q, &question);
+    const bool ok =
+        machine_query(f->machine, question.base, question.len, encoded, &broken, &f->fault) == 0 &&
+        answer_decode(encoded->base, encoded->len, &a, &f->fault) == 0;
+
+    assert(ok);
+    bytes_release(&question);
+    return a.payload;
+}
+
+/* The seq of any row `after_void` of the exceptions report, or 0; and that row's id. This judges
+ * every entry of the night, and holds the index of open plays against the result. */
 static uint64_t any_row(const struct night *x, struct text *id)
 {
     struct fixture *f = &x->trial->run.memory;
-    struct bytes seqs = {0}, question = {0}, encoded = {0};
+    struct bytes seqs = {0}, encoded = {0}, rows = {0}, indexed = {0};
     uint64_t chosen = 0;
     struct feed_entry entry;
-    struct answer a;
-    bool broken;
 
     for (uint64_t seq = x->first_seq; seq <= machine_sequence(f->machine); seq++) {
         bytes_append_u64(&seqs, seq);
     }
-    query_encode(&(struct query){.type = QUERY_FEED,
-                                 .limit = (uint32_t)(seqs.len / sizeof chosen) + 1,
-                                 .payload = slice_of_bytes(&seqs)},
-                 &question);
-    bool ok =
-        machine_query(f->machine, question.base, question.len, &encoded, &broken, &f->fault) == 0 &&
-        answer_decode(encoded.base, encoded.len, &a, &f->fault) == 0;
-
-    assert(ok);
-    struct cursor in = cursor_of(a.payload.base, a.payload.len);
+    const struct query feed = {QUERY_FEED, .limit = (uint32_t)(seqs.len / sizeof chosen) + 1,
+                               .payload = slice_of_bytes(&seqs)};
+    const struct query index = {QUERY_OPEN_PLAYS, .limit = QUERY_RECORDS_MAX};
+    const struct slice entries = ask_machine(f, &feed, &encoded);
+    struct cursor in = cursor_of(entries.base, entries.len);
 
     for (unsigned n = 0; in.left > 0 && feed_next(&in, &entry, &f->fault) >= 0;) {
         const struct record *r = &entry.record;
 
-        if (entry.context.may_stand_for_play && entry.context.needs_review &&
-            one_in(x->trial, ++n)) {
+        if (!entry.context.may_stand_for_play || !entry.context.needs_review) {
+            continue;
+        }
+        bytes_append_u64(&rows, r->seq);
+        if (one_in(x->trial, ++n)) {
             chosen = r->seq;
             *id = expand(x->trial, "%.*s", (int)r->id.len, r->id.base);
         }
     }
+    expect(x->trial, slice_equal(ask_machine(f, &index, &indexed), slice_of_bytes(&rows)),
+           "the index has the rows of the open plays, and no others");
     bytes_release(&seqs);
-    bytes_release(&question);
     bytes_release(&encoded);
+    bytes_release(&rows);
+    bytes_release(&indexed);
     return chosen;
 }
 

@@ -2,6 +2,7 @@
  * store reads do not grow with the entries that it passes. */
 #include <sys/param.h>
 
+#include "statemachine/state/open_plays.h"
 #include "statemachine/types/event_feed.h"
 #include "statemachine/types/payment_scan.h"
 #include "statemachine/types/shard/claim.h"
@@ -285,12 +286,131 @@ static void more_entries_of_others_cost_no_reads(void **state)
     }
 }
 
+/* ---- Open plays ---- */
+
+static void read_open_plays(struct fixture *f, const void *direction, struct bytes *items)
+{
+    const bool backwards = slice_of(direction).len > 0;
+    struct bytes out = {0};
+    const struct answer a =
+        ask(f,
+            (struct query){QUERY_OPEN_PLAYS, .seq = backwards ? UINT64_MAX : 0,
+                           .limit = QUERY_RECORDS_MAX, .payload = slice_of(direction)},
+            &out);
+
+    bytes_append(items, a.payload.base, a.payload.len);
+    bytes_release(&out);
+}
+
+/* Returns the seq of the win, which is in round `round` and has the id `id`. */
+static uint64_t win(struct fixture *f, const char *id, const char *round)
+{
+    struct command c = money(COMMAND_WIN, "demo", id, "alice", "EUR", 1);
+
+    c.round = slice_of(round);
+    apply(f, c);
+    assert_int_equal(f->outcome.verdict, VERDICT_APPLIED);
+    return f->machine->state.seq;
+}
+
+static void void_win(struct fixture *f, const char *id)
+{
+    apply(f, (struct command){COMMAND_VOID, .principal = slice_of("casino"),
+                              .provider = slice_of("demo"), .original = slice_of(id),
+                              .reason = slice_of("x")});
+    assert_int_equal(f->outcome.verdict, VERDICT_APPLIED);
+}
+
+/* Voids a win. If the provider `goes_on`, returns the seq of its next win, which opens the play. */
+static uint64_t add_play(struct fixture *f, bool goes_on)
+{
+    char round[24], id[32];
+
+    snprintf(round, sizeof round, "r%llu", (unsigned long long)f->index);
+    snprintf(id, sizeof id, "%s-later", round);
+    win(f, round, round);
+    void_win(f, round);
+    return goes_on ? win(f, id, round) : 0;
+}
+
+/* Half of the plays never open. The others close with the void of their held win. */
+static void add_closed_plays(struct fixture *f, unsigned n)
+{
+    char id[32];
+
+    for (unsigned i = 0; i < n; i++) {
+        snprintf(id, sizeof id, "r%llu-later", (unsigned long long)f->index);
+        if (add_play(f, i % 2) != 0) {
+            void_win(f, id);
+        }
+    }
+}
+
+static void plays_that_need_no_decision_cost_no_reads(void **state)
+{
+    struct fixture *f = *state;
+    struct bytes items = {0};
+    uint64_t rows[2];
+
+    apply(f, (struct command){COMMAND_KEY_CREATE, .name = slice_of("key"),
+                              .principal = slice_of("casino"), .role = ROLE_PLATFORM,
+                              .secret_hash = (const uint8_t[SECRET_HASH_BYTES]){1}});
+    assert_int_equal(fixture_upgrade(f, FEATURE_LEVEL_11), 0);
+    for (size_t i = 0; i < 2; i++) {
+        rows[i] = add_play(f, true);
+        add_closed_plays(f, MANY / 2);
+    }
+    read_open_plays(f, "", &items);
+    assert_int_equal(items.len, sizeof rows);
+    assert_int_equal(load_le64(items.base), rows[0]);
+    assert_int_equal(load_le64(items.base + sizeof *rows), rows[1]);
+    assert_in_range(count_reads(f, read_open_plays, ""), 1, 50);
+    assert_in_range(count_reads(f, read_open_plays, "backwards"), 1, 50);
+    bytes_release(&items);
+}
+
+static uint64_t find_open(struct fixture *f, uint64_t seq, bool backwards)
+{
+    const int rc = open_plays_find(&f->machine->state, &seq, backwards, &f->fault);
+
+    assert_in_range(rc, 0, 1);
+    return rc == 1 ? seq : 0;
+}
+
+/* No other test has a ledger that is long enough for the upper words of the index. */
+static void the_index_of_open_plays_takes_any_seq(void **state)
+{
+    enum { N = 2 * 62 };
+    struct fixture *f = *state;
+    uint64_t seqs[N + 2] = {0}; /* the first and the last stand for none */
+
+    for (size_t i = 1; i <= N; i++) {
+        seqs[i] = (UINT64_C(4) << (i - 1) / 2) - i % 2;
+        assert_int_equal(open_plays_set(&f->machine->state, seqs[i], true, &f->fault), 0);
+    }
+    for (size_t i = 1; i <= N; i++) {
+        assert_int_equal(find_open(f, seqs[i], false), seqs[i]);
+        assert_int_equal(find_open(f, seqs[i], true), seqs[i]);
+        assert_int_equal(find_open(f, seqs[i] + 1, false), seqs[i + 1]);
+        assert_int_equal(find_open(f, seqs[i] - 1, true), seqs[i - 1]);
+    }
+    for (size_t i = 1; i <= N; i++) {
+        assert_int_equal(open_plays_set(&f->machine->state, seqs[i], false, &f->fault), 0);
+        assert_int_equal(find_open(f, 0, false), seqs[i + 1]);
+        assert_int_equal(find_open(f, seqs[i], true), 0);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(the_lists_are_complete_across_the_upgrade, setup_level_10,
                                         teardown),
         cmocka_unit_test_setup_teardown(more_entries_of_others_cost_no_reads, setup_level_10,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(plays_that_need_no_decision_cost_no_reads, setup_level_10,
+                                        teardown),
+        cmocka_unit_test_setup_teardown(the_index_of_open_plays_takes_any_seq, setup_level_10,
                                         teardown),
     };
 
