@@ -17,6 +17,7 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/dialect/play.h"
 #include "statemachine/types/dialect/settings.h"
+#include "statemachine/types/specs/record_fields.h"
 
 struct dialect;
 struct dialect_route;
@@ -68,7 +69,8 @@ struct call {
         struct token token;
         char token_hex[2 * SECRET_HASH_BYTES + 1];
         char id[ID_MAX + 1], original[ID_MAX + 1], player[ID_MAX + 1];
-        char round[ID_MAX + 1], game[ID_MAX + 1], spins[ID_MAX + 1];
+        char round[ID_MAX + 1], game[ID_MAX + 1];
+        char provider_fields[PROVIDER_FIELD_COUNT][ID_MAX + 1];
         char currency[CURRENCY_CODE_MAX + 1];
         char amount[PLAY_AMOUNT_TEXT_MAX + 1];
     } storage;

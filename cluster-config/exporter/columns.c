@@ -1,6 +1,7 @@
 #include "cluster-config/exporter/export.h"
 
 #include "cluster-config/ctl/base/json_text.h"
+#include "statemachine/types/specs/record_fields.h"
 
 /* Do not reorder or extend this list. Users' queries and scripts depend on the order, and an
  * exporter may not own the table, and so could not add a column. */
@@ -43,6 +44,11 @@ const struct export_column export_detail_columns[] = {
     {"terms", "json"},
     {0},
 };
+
+#define TEXT_COLUMN(name, ...) {#name, "text"},
+
+/* Only PostgreSQL has these, after the details. The exporter adds them to an older table. */
+const struct export_column export_added_columns[] = {PROVIDER_FIELDS(TEXT_COLUMN){0}};
 
 const struct export_column export_posting_columns[] = {
     {"debit", "text"},

@@ -81,7 +81,7 @@ struct export_column {
 
 /* Each ends with {0}. */
 extern const struct export_column export_entry_columns[], export_detail_columns[],
-    export_posting_columns[];
+    export_added_columns[], export_posting_columns[];
 
 /* The column's text in an entry or posting of the feed's current ledger, or {NULL, 0} if it has no
  * value. May borrow from `scratch`. */

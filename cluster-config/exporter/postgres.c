@@ -25,6 +25,13 @@ static void append_columns(struct bytes *out, const struct export_column *column
     }
 }
 
+static void append_detail_columns(struct bytes *out, bool with_types)
+{
+    append_columns(out, export_detail_columns, with_types);
+    append(out, ", ");
+    append_columns(out, export_added_columns, with_types);
+}
+
 static int create_tables(struct sink *s, bool has_schema)
 {
     struct bytes *sql = &s->text;
@@ -54,18 +61,44 @@ static int refuse_details(const struct sink *s, const char *remedy)
                     s->schema, remedy);
 }
 
-/* Creates entry_details, or adds the column `spins`, which a schema of an earlier release can lack.
- * Call it in a transaction. */
+/* Adds the column to entry_details, unless that table has it. */
+static int add_column(struct sink *s, const struct export_column *column)
+{
+    enum { HAS_COLUMN, MAY_ALTER };
+    char sql[SQL_MAX];
+
+    snprintf(sql, sizeof sql,
+             "SELECT EXISTS (SELECT FROM pg_attribute WHERE attrelid = t AND attname = '%s'),"
+             " (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = t)"
+             " FROM to_regclass('entry_details') AS t",
+             column->name);
+    const int rc = sink_execute(s, sql);
+
+    if (rc != CTL_OK || sink_is_true(s, HAS_COLUMN)) {
+        return rc;
+    }
+    if (!sink_is_true(s, MAY_ALTER)) {
+        char remedy[SQL_MAX];
+
+        snprintf(remedy, sizeof remedy,
+                 "as its owner, run ALTER TABLE on it, with ADD COLUMN %s %s", column->name,
+                 column->sql_type);
+        return refuse_details(s, remedy);
+    }
+    snprintf(sql, sizeof sql, "ALTER TABLE entry_details ADD COLUMN %s %s", column->name,
+             column->sql_type);
+    return sink_execute(s, sql);
+}
+
+/* Creates entry_details, or adds the columns that a schema of an earlier release lacks. Call it in
+ * a transaction. */
 static int prepare_details(struct sink *s)
 {
-    enum { MAY_INSERT, MAY_CREATE, HAS_SPINS, MAY_ALTER };
+    enum { MAY_INSERT, MAY_CREATE };
     struct bytes *sql = &s->scratch;
-    const int rc = sink_execute(
-        s, "SELECT has_table_privilege(t, 'INSERT'),"
-           " has_schema_privilege(current_schema(), 'CREATE'),"
-           " EXISTS (SELECT FROM pg_attribute WHERE attrelid = t AND attname = 'spins'),"
-           " (SELECT pg_has_role(relowner, 'USAGE') FROM pg_class WHERE oid = t)"
-           " FROM to_regclass('entry_details') AS t");
+    int rc = sink_execute(s, "SELECT has_table_privilege(t, 'INSERT'),"
+                             " has_schema_privilege(current_schema(), 'CREATE')"
+                             " FROM to_regclass('entry_details') AS t");
 
     if (rc != CTL_OK) {
         return rc;
@@ -76,20 +109,18 @@ static int prepare_details(struct sink *s)
         }
         bytes_clear(sql);
         append(sql, "CREATE TABLE entry_details (hash text PRIMARY KEY, ");
-        append_columns(sql, export_detail_columns, true);
-        bytes_append(sql, ", spins text)", sizeof ", spins text)");
+        append_detail_columns(sql, true);
+        bytes_append(sql, ")", sizeof ")");
         return sink_execute(s, (const char *)sql->base);
     }
     if (!sink_is_true(s, MAY_INSERT)) {
         return refuse_details(s, "grant INSERT on that table");
     }
-    if (sink_is_true(s, HAS_SPINS)) {
-        return CTL_OK;
+    for (const struct export_column *c = export_added_columns; rc == CTL_OK && c->name != NULL;
+         c++) {
+        rc = add_column(s, c);
     }
-    return sink_is_true(s, MAY_ALTER)
-               ? sink_execute(s, "ALTER TABLE entry_details ADD COLUMN spins text")
-               : refuse_details(s,
-                                "as its owner, run ALTER TABLE on it, with ADD COLUMN spins text");
+    return rc;
 }
 
 /* Creates only what is missing, so an existing export needs no CREATE privilege. */
@@ -217,16 +248,20 @@ static int copy_postings(struct sink *s, const struct chain_page *page)
     return copy(s, "COPY postings (shard, seq, ordinal, currency, ", export_posting_columns);
 }
 
+static bool has_any(const struct members *entry, const struct export_column *c)
+{
+    while (c->name != NULL && members_find(entry, c->name) == NULL) {
+        c++;
+    }
+    return c->name != NULL;
+}
+
 static bool has_details(const struct value *entry)
 {
-    const struct export_column *c = export_detail_columns;
     struct members members;
 
     members_init(&members, entry);
-    while (c->name != NULL && members_find(&members, c->name) == NULL) {
-        c++;
-    }
-    return c->name != NULL || members_find(&members, "spins") != NULL;
+    return has_any(&members, export_detail_columns) || has_any(&members, export_added_columns);
 }
 
 /* The table's key is the entry's hash instead of its seq, so the rows can stay when an operator
@@ -237,10 +272,10 @@ static int insert_details(struct sink *s)
 
     bytes_clear(sql);
     append(sql, "INSERT INTO entry_details (hash, ");
-    append_columns(sql, export_detail_columns, false);
-    append(sql, ", spins) SELECT * FROM json_to_recordset($1) AS entry(hash text, ");
-    append_columns(sql, export_detail_columns, true);
-    append(sql, ", spins text) ON CONFLICT DO NOTHING");
+    append_detail_columns(sql, false);
+    append(sql, ") SELECT * FROM json_to_recordset($1) AS entry(hash text, ");
+    append_detail_columns(sql, true);
+    append(sql, ") ON CONFLICT DO NOTHING");
     bytes_append_u8(sql, 0);
     const char *json = (const char *)s->text.base;
 

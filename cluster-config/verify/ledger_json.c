@@ -5,6 +5,7 @@
 
 #include "cluster-config/verify/members.h"
 #include "statemachine/types/command_spec.h"
+#include "statemachine/types/specs/record_fields.h"
 
 struct reader {
     struct members members;
@@ -263,54 +264,70 @@ static int read_record_id(const struct reader *in, struct record *r)
                : wrong(in, "id", "is missing or is not an id of this type of transaction");
 }
 
-static int read_metadata(const struct reader *in, struct record *r,
-                         struct metadata_builder *builder)
+static int read_metadata(const struct reader *in, const char *field,
+                         struct metadata_builder *builder, struct slice *out)
 {
-    const struct value *pairs = member(in, "metadata");
+    const struct value *pairs = member(in, field);
 
     builder->len = 0;
     if (pairs != NULL && pairs->kind != VALUE_MAP) {
-        return wrong(in, "metadata", "is not an object");
+        return wrong(in, field, "is not an object");
     }
     for (const struct value *v = value_first(pairs); v != NULL; v = v->next) {
         if (v->kind != VALUE_TEXT || metadata_add(builder, v->key, value_text(v)) != 0) {
-            return wrong(in, "metadata", "is too large or holds something other than strings");
+            return wrong(in, field, "is too large or holds something other than strings");
         }
     }
-    r->metadata = metadata_packed(builder);
+    *out = metadata_packed(builder);
     return 0;
 }
 
-/* The optional fields of version 3, except the debt. */
-static int read_tagged(const struct reader *in, struct record *r)
+static int read_reason(const struct reader *in, const char *field, struct slice *out)
 {
-    r->held = value_is_true(member(in, "held"));
-    r->adopted = value_is_true(member(in, "adopted"));
-    r->imported = value_is_true(member(in, "imported"));
-    r->reinstates = value_is_true(member(in, "reinstates"));
-    if (read_id(in, "actor", false, &r->actor) != 0 || read_id(in, "key", false, &r->key) != 0 ||
-        read_id(in, "category", false, &r->category) != 0 ||
-        read_id(in, "spins", false, &r->spins) != 0 ||
-        read_id(in, "approver", false, &r->approver) != 0 ||
-        read_id(in, "approval", false, &r->approval) != 0 ||
-        read_text(in, "reason", &r->reason) != 0) {
+    if (read_text(in, field, out) != 0) {
         return -1;
     }
-    return r->reason.len <= REASON_MAX ? 0 : wrong(in, "reason", "is too long");
+    return out->len <= REASON_MAX ? 0 : wrong(in, field, "is too long");
 }
 
+/* Reads every row of record_fields. */
+static int read_fields(const struct reader *in, struct record *r, struct metadata_builder *metadata)
+{
+#pragma GCC unroll 64
+    for (unsigned i = 0; i < RECORD_FIELDS; i++) {
+        const struct record_field *f = &record_fields[i];
+        struct slice text = {0};
+        int rc = 0;
+
+        switch (f->form) {
+        case AS_FLAG:
+            record_set_flag(r, f, value_is_true(member(in, f->name)));
+            continue;
+        case AS_ID:
+        case AS_LONG_ID:
+            rc = read_id(in, f->name, false, &text);
+            break;
+        case AS_REASON:
+            rc = read_reason(in, f->name, &text);
+            break;
+        case AS_METADATA:
+            rc = read_metadata(in, f->name, metadata, &text);
+            break;
+        }
+        if (rc != 0) {
+            return -1;
+        }
+        record_set_text(r, f, text);
+    }
+    return 0;
+}
+
+/* Needs the fields of read_fields, on which the form of the id depends. */
 static int read_names(const struct reader *in, struct record *r)
 {
-    return read_id(in, "provider", true, &r->principal) != 0 || read_tagged(in, r) != 0 ||
-                   read_record_id(in, r) != 0 ||
+    return read_id(in, "provider", true, &r->principal) != 0 || read_record_id(in, r) != 0 ||
                    read_id(in, "player", r->type != COMMAND_UNALLOCATED, &r->player) != 0 ||
-                   read_id(in, "currency", true, &r->currency) != 0 ||
-                   read_id(in, "round", false, &r->round) != 0 ||
-                   read_id(in, "game", false, &r->game) != 0 ||
-                   read_id(in, "session", false, &r->session) != 0 ||
-                   read_id(in, "bet", false, &r->bet) != 0 ||
-                   read_id(in, "original", false, &r->original) != 0 ||
-                   read_id(in, "gateway", false, &r->gateway) != 0
+                   read_id(in, "currency", true, &r->currency) != 0
                ? -1
                : 0;
 }
@@ -432,9 +449,10 @@ int ledger_record_from_json(const struct value *entry, struct record *r,
     return read_number(&in, "seq", &r->seq) != 0 || read_time(&in, "at", &r->at_ms) != 0 ||
                    read_type(&in, &r->type) != 0 || read_verdict(&in, &r->verdict) != 0 ||
                    read_kind(&in, &r->win_kind) != 0 ||
-                   read_number(&in, "previous", &r->previous) != 0 || read_names(&in, r) != 0 ||
-                   read_metadata(&in, r, metadata) != 0 || read_amounts(&in, r) != 0 ||
-                   read_bonus(&in, r) != 0 || read_account(&in, "debit", &r->debit) != 0 ||
+                   read_number(&in, "previous", &r->previous) != 0 ||
+                   read_fields(&in, r, metadata) != 0 || read_names(&in, r) != 0 ||
+                   read_amounts(&in, r) != 0 || read_bonus(&in, r) != 0 ||
+                   read_account(&in, "debit", &r->debit) != 0 ||
                    read_account(&in, "credit", &r->credit) != 0 || read_action(&in, r) != 0 ||
                    read_hash(&in, "prev_hash", r->prev_hash) != 0 ||
                    read_hash(&in, "hash", r->hash) != 0

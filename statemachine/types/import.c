@@ -10,6 +10,8 @@
 
 #include <assert.h>
 
+#include "statemachine/types/specs/record_fields.h"
+
 void import_row_append(struct bytes *out, struct import_row row)
 {
     bytes_append_u8(out, (uint8_t)row.type);
@@ -37,14 +39,16 @@ static const char *play_error(const struct command *c, struct import_row row)
     return row.reference.len == 0 || long_id_valid(row.reference) ? NULL : "reference: not an id";
 }
 
+#define LISTED(name, ...) #name ", "
+
 static const char *payment_error(const struct command *c, struct import_row row)
 {
     if (!slice_equal(c->gateway, c->principal)) {
         return "gateway: a payment needs one, and has no provider";
     }
-    if ((c->round.len | c->game.len | c->spins.len | c->bet.len | row.reference.len) != 0 ||
-        c->win_kind != WIN_PLAIN) {
-        return "a payment has no round, game, kind, spins, bet or reference";
+    if ((c->round.len | c->game.len | c->bet.len | row.reference.len) != 0 ||
+        c->win_kind != WIN_PLAIN || command_has_provider_fields(c)) {
+        return "a payment has no round, game, kind, " PROVIDER_FIELDS(LISTED) "bet or reference";
     }
     return NULL;
 }

@@ -3,30 +3,11 @@
 #include <assert.h>
 #include <sodium.h>
 
+#include "statemachine/types/specs/record_fields.h"
 #include "statemachine/types/texts.h"
 
 enum { RECORD_VERSION = 1, RECORD_VERSION_ACTION = 2, RECORD_VERSION_TAGGED = 3 };
 enum { NAME_TEXT_MAX = ID_MAX, UNTAGGED_POSTINGS_MAX = 2 };
-
-/* Tags are in the hash chain: never renumber, only add. */
-enum record_tag {
-    TAG_ACTION = 1,     /* u64 number, 32 bytes of hash */
-    TAG_DEBT = 2,       /* i64 */
-    TAG_HELD = 3,       /* empty */
-    TAG_REINSTATES = 4, /* empty */
-    TAG_ACTOR = 5,
-    TAG_KEY = 6,
-    TAG_REASON = 7,
-    TAG_METADATA = 8,
-    TAG_ADOPTED = 9,   /* empty */
-    TAG_IMPORTED = 10, /* empty */
-    TAG_APPROVER = 14,
-    TAG_APPROVAL = 15,
-    TAG_CATEGORY = 16,
-    TAG_SPINS = 17,
-    TAG_BONUS = 20, /* bonus_entry_append */
-    TAG_TERMS = 21, /* bonus_terms_append; in every grant, and in no other record */
-};
 
 static const char *kind_name(enum account_kind kind)
 {
@@ -119,13 +100,32 @@ static bool has_long_id(const struct record *r)
            id_is_long(r->game) || id_is_long(r->bet) || id_is_long(r->original);
 }
 
+static uint64_t tag_bit(unsigned tag, bool is_present)
+{
+    return (uint64_t)is_present << tag;
+}
+
+/* One bit for each tag that version 3 would give the record. */
+static uint64_t tags_of(const struct record *r)
+{
+    uint64_t tags = tag_bit(TAG_ACTION, r->action != 0) | tag_bit(TAG_DEBT, r->debt_minor != 0) |
+                    tag_bit(TAG_BONUS, r->bonus.id.len > 0) |
+                    tag_bit(TAG_TERMS, r->type == COMMAND_BONUS_GRANT);
+
+#pragma GCC unroll 64
+    for (unsigned i = 0; i < RECORD_FIELDS; i++) {
+        const struct record_field *f = &record_fields[i];
+
+        tags |= tag_bit(f->tag, f->tag != TAG_NONE && record_has(r, f));
+    }
+    return tags;
+}
+
 static uint8_t version_of(const struct record *r)
 {
     bool tagged = r->type > COMMAND_ROUND_CLOSE || r->verdict > VERDICT_SELF_EXCLUDED ||
-                  r->n_postings > UNTAGGED_POSTINGS_MAX || r->debt_minor != 0 || r->held ||
-                  r->reinstates || r->adopted || r->imported ||
-                  (r->actor.len | r->key.len | r->reason.len | r->metadata.len | r->category.len |
-                   r->approval.len | r->spins.len | r->bonus.id.len) != 0;
+                  r->n_postings > UNTAGGED_POSTINGS_MAX ||
+                  (tags_of(r) & ~tag_bit(TAG_ACTION, true)) != 0;
 
     for (uint8_t i = 0; i < r->n_postings && !tagged; i++) {
         const struct posting *p = &r->postings[i];
@@ -148,77 +148,50 @@ static uint8_t *put_balance(uint8_t *at, wide_sum minor, uint8_t version)
     return at + sizeof minor;
 }
 
-static uint8_t *put_action(uint8_t *at, const struct record *r)
+static void append_action(struct bytes *out, const struct record *r)
 {
-    at = put_u64(at, r->action);
-    memcpy(at, r->action_hash, HASH_BYTES);
-    return at + HASH_BYTES;
+    bytes_append_u64(out, r->action);
+    bytes_append(out, r->action_hash, HASH_BYTES);
 }
 
-static uint8_t *put_tag(uint8_t *at, enum record_tag tag, size_t len)
+static void append_row(struct bytes *out, const struct record_field *f, const struct record *r)
 {
-    *at = (uint8_t)tag;
-    store_le16(at + 1, (uint16_t)len);
-    return at + 3;
-}
-
-static uint8_t *put_tagged_text(uint8_t *at, enum record_tag tag, struct slice text)
-{
-    if (text.len == 0) {
-        return at;
+    if (f->form != AS_FLAG) {
+        bytes_append(out, record_text(r, f).base, record_text(r, f).len);
     }
-    at = put_tag(at, tag, text.len);
-    memcpy(at, text.base, text.len);
-    return at + text.len;
 }
 
-static uint8_t *put_tagged(uint8_t *at, const struct record *r)
+static void append_field(struct bytes *out, unsigned tag, const struct record *r)
 {
-    if (r->action != 0) {
-        at = put_action(put_tag(at, TAG_ACTION, 8 + HASH_BYTES), r);
-    }
-    if (r->debt_minor != 0) {
-        at = put_u64(put_tag(at, TAG_DEBT, 8), (uint64_t)r->debt_minor);
-    }
-    at = r->held ? put_tag(at, TAG_HELD, 0) : at;
-    at = r->reinstates ? put_tag(at, TAG_REINSTATES, 0) : at;
-    at = put_tagged_text(at, TAG_ACTOR, r->actor);
-    at = put_tagged_text(at, TAG_KEY, r->key);
-    at = put_tagged_text(at, TAG_REASON, r->reason);
-    at = put_tagged_text(at, TAG_METADATA, r->metadata);
-    at = r->adopted ? put_tag(at, TAG_ADOPTED, 0) : at;
-    at = r->imported ? put_tag(at, TAG_IMPORTED, 0) : at;
-    at = put_tagged_text(at, TAG_APPROVER, r->approver);
-    at = put_tagged_text(at, TAG_APPROVAL, r->approval);
-    at = put_tagged_text(at, TAG_CATEGORY, r->category);
-    return put_tagged_text(at, TAG_SPINS, r->spins);
-}
-
-static size_t open_tag(struct bytes *out, enum record_tag tag)
-{
-    bytes_append_u8(out, (uint8_t)tag);
-    bytes_append_u16(out, 0);
-    return out->len;
-}
-
-static void close_tag(struct bytes *out, size_t value_at)
-{
-    store_le16(out->base + value_at - 2, (uint16_t)(out->len - value_at));
-}
-
-static void append_bonus(const struct record *r, struct bytes *out)
-{
-    if (r->bonus.id.len > 0) {
-        size_t value_at = open_tag(out, TAG_BONUS);
-
+    switch (tag) {
+    case TAG_ACTION:
+        append_action(out, r);
+        break;
+    case TAG_DEBT:
+        bytes_append_u64(out, (uint64_t)r->debt_minor);
+        break;
+    case TAG_BONUS:
         bonus_entry_append(out, &r->bonus);
-        close_tag(out, value_at);
-    }
-    if (r->type == COMMAND_BONUS_GRANT) {
-        size_t value_at = open_tag(out, TAG_TERMS);
-
+        break;
+    case TAG_TERMS:
         bonus_terms_append(out, &r->terms);
-        close_tag(out, value_at);
+        break;
+    default:
+        append_row(out, record_field_of_tag(tag), r);
+    }
+}
+
+static void append_tagged(struct bytes *out, const struct record *r)
+{
+    for (uint64_t tags = tags_of(r); tags != 0; tags &= tags - 1) {
+        const unsigned tag = (unsigned)__builtin_ctzll(tags);
+
+        bytes_append_u8(out, (uint8_t)tag);
+        bytes_append_u16(out, 0);
+        const size_t value_at = out->len;
+
+        append_field(out, tag, r);
+        store_le16(out->base + value_at - 2, (uint16_t)(out->len - value_at));
     }
 }
 
@@ -265,14 +238,11 @@ void record_encode(const struct record *r, struct bytes *out)
         at = put_balance(at, p->debit_balance_minor, version);
         at = put_balance(at, p->credit_balance_minor, version);
     }
-    if (version == RECORD_VERSION_TAGGED) {
-        at = put_tagged(at, r);
-    } else if (version == RECORD_VERSION_ACTION) {
-        at = put_action(at, r);
-    }
     out->len += (size_t)(at - start);
     if (version == RECORD_VERSION_TAGGED) {
-        append_bonus(r, out);
+        append_tagged(out, r);
+    } else if (version == RECORD_VERSION_ACTION) {
+        append_action(out, r);
     }
 }
 
@@ -347,7 +317,19 @@ static struct slice take_rest(struct cursor *in)
     return text;
 }
 
-static void take_field(struct cursor *value, enum record_tag tag, struct record *r)
+/* `f` is NULL for a tag that this release does not know. */
+static void take_row(struct cursor *value, const struct record_field *f, struct record *r)
+{
+    if (f == NULL) {
+        value->failed = true;
+    } else if (f->form == AS_FLAG) {
+        record_set_flag(r, f, true);
+    } else {
+        record_set_text(r, f, take_rest(value));
+    }
+}
+
+static void take_field(struct cursor *value, unsigned tag, struct record *r)
 {
     switch (tag) {
     case TAG_ACTION:
@@ -357,42 +339,6 @@ static void take_field(struct cursor *value, enum record_tag tag, struct record 
         r->debt_minor = (int64_t)cursor_u64(value);
         value->failed |= r->debt_minor == 0;
         break;
-    case TAG_HELD:
-        r->held = true;
-        break;
-    case TAG_REINSTATES:
-        r->reinstates = true;
-        break;
-    case TAG_ADOPTED:
-        r->adopted = true;
-        break;
-    case TAG_IMPORTED:
-        r->imported = true;
-        break;
-    case TAG_ACTOR:
-        r->actor = take_rest(value);
-        break;
-    case TAG_KEY:
-        r->key = take_rest(value);
-        break;
-    case TAG_REASON:
-        r->reason = take_rest(value);
-        break;
-    case TAG_APPROVER:
-        r->approver = take_rest(value);
-        break;
-    case TAG_APPROVAL:
-        r->approval = take_rest(value);
-        break;
-    case TAG_METADATA:
-        r->metadata = take_rest(value);
-        break;
-    case TAG_CATEGORY:
-        r->category = take_rest(value);
-        break;
-    case TAG_SPINS:
-        r->spins = take_rest(value);
-        break;
     case TAG_BONUS:
         r->bonus = bonus_entry_take(value);
         break;
@@ -400,7 +346,7 @@ static void take_field(struct cursor *value, enum record_tag tag, struct record 
         r->terms = bonus_terms_take(value);
         break;
     default:
-        value->failed = true;
+        take_row(value, record_field_of_tag(tag), r);
     }
 }
 

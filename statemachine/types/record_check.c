@@ -1,6 +1,7 @@
 /* The checks that need only one record and no state: its fields are well formed, and its postings
  * move the amount that it states, for its own player. The decoder and both verifiers share them. */
 #include "statemachine/types/command_spec.h"
+#include "statemachine/types/specs/record_fields.h"
 
 const char *record_id_suffix(const struct record *r)
 {
@@ -33,23 +34,11 @@ bool record_id_valid(const struct record *r)
            memcmp(r->id.base + len + 1, suffix.base, suffix.len) == 0;
 }
 
-static bool absent_or(bool (*valid)(struct slice), struct slice text)
-{
-    return text.len == 0 || valid(text);
-}
-
 static bool texts_valid(const struct record *r)
 {
     return id_valid(r->principal) && record_id_valid(r) && id_valid(r->currency) &&
            (r->type == COMMAND_UNALLOCATED ? r->player.len == 0 : long_id_valid(r->player)) &&
-           absent_or(long_id_valid, r->round) && absent_or(long_id_valid, r->game) &&
-           absent_or(long_id_valid, r->bet) && absent_or(long_id_valid, r->original) &&
-           absent_or(id_valid, r->session) && absent_or(id_valid, r->gateway) &&
-           absent_or(id_valid, r->actor) && absent_or(id_valid, r->key) &&
-           absent_or(id_valid, r->category) && absent_or(long_id_valid, r->spins) &&
-           (r->approval.len > 0 ? id_valid(r->approval) && id_valid(r->approver)
-                                : r->approver.len == 0) &&
-           absent_or(reason_valid, r->reason) && absent_or(metadata_valid, r->metadata);
+           record_fields_valid(r) && (r->approval.len > 0) == (r->approver.len > 0);
 }
 
 bool record_valid(const struct record *r)

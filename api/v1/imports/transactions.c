@@ -11,8 +11,13 @@
 #include "api/request/submit.h"
 #include "api/v1/handlers.h"
 #include "statemachine/types/import.h"
+#include "statemachine/types/specs/record_fields.h"
 
-enum { ROWS_MAX = 8192, COUNTERPARTS_MAX = 256, ROW_IDS = 7 };
+enum { ROWS_MAX = 8192, COUNTERPARTS_MAX = 256, ROW_IDS = 6 + PROVIDER_FIELD_COUNT };
+
+/* For PROVIDER_FIELDS. */
+#define ROW_FIELD(name, ...) {#name, FIELD_FOREIGN_ID, offsetof(struct command, name), false},
+#define ROW_ID(name, ...)    &c.name,
 
 struct import {
     struct exchange *x;
@@ -82,7 +87,7 @@ static int read_fields(const struct value *row, struct command *c, enum command_
         {"id", FIELD_FOREIGN_ID, offsetof(struct command, id), false},
         {"round", FIELD_FOREIGN_ID, offsetof(struct command, round), false},
         {"game", FIELD_FOREIGN_ID, offsetof(struct command, game), false},
-        {"spins", FIELD_FOREIGN_ID, offsetof(struct command, spins), false},
+        PROVIDER_FIELDS(ROW_FIELD) /* each with its comma */
         {"bet", FIELD_FOREIGN_ID, offsetof(struct command, bet), false},
         {"original", FIELD_FOREIGN_ID, offsetof(struct command, original), false},
         {"reference", FIELD_FOREIGN_ID, offsetof(struct command, payload), false},
@@ -113,8 +118,8 @@ static int read_row(struct import *im, const struct value *row, const struct val
 {
     struct dialect_row derived = {0};
     struct command c;
-    struct slice *const ids[ROW_IDS] = {&c.id,  &c.round,    &c.game,   &c.spins,
-                                        &c.bet, &c.original, &c.payload};
+    struct slice *const ids[ROW_IDS] = {
+        &c.id, &c.round, &c.game, &c.bet, &c.original, &c.payload, PROVIDER_FIELDS(ROW_ID)};
     char storage[ROW_IDS][ID_MAX + 1];
 
     if (read_fields(row, &c, &derived.type, problem) != 0) {

@@ -27,6 +27,7 @@
 #include "statemachine/state/settlement.h"
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/types/import.h"
+#include "statemachine/types/specs/record_fields.h"
 
 /* Whether the purse's current period contains the time. */
 static bool is_current(const struct money *m, enum limit_period period, uint64_t at_ms)
@@ -287,7 +288,7 @@ void rules_import(struct state *s, const struct command *c, struct decision *d)
     memcpy(&step, c, offsetof(struct command, currencies)); /* an import has no lists */
     step.type = row.type;
     step.options = &options;
-    step.spins = takes_spins(row.type, c->win_kind) ? c->spins : slice_of(NULL);
+    command_pass_provider_fields(&step, c);
     if (row.type == COMMAND_ROLLBACK) { /* a rollback takes these fields from its original */
         step.round = step.game = slice_of(NULL);
         step.win_kind = WIN_PLAIN;

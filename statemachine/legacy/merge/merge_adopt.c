@@ -13,6 +13,7 @@
 #include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/features/settle/settle.h"
 #include "statemachine/state/state_dialect.h"
+#include "statemachine/types/specs/record_fields.h"
 
 static bool is_void(const struct record *r)
 {
@@ -56,17 +57,7 @@ static void make_command(struct adoptee *a, const struct record *r, uint64_t ori
     c->negative = command_spec(r->type)->flow == FLOW_EITHER && r->type != COMMAND_ROLLBACK &&
                   r->debit.kind == ACCOUNT_PLAYER;
     c->win_kind = r->win_kind;
-    c->round = r->round;
-    c->game = r->game;
-    c->session = r->session;
-    c->bet = r->bet;
-    c->original = r->original;
-    c->gateway = r->gateway;
-    c->key = r->key;
-    c->reason = r->reason;
-    c->metadata = r->metadata;
-    c->category = r->category;
-    c->spins = r->spins;
+    command_take_fields(c, r);
     c->resent = true;
     c->options = &a->options;
     a->options = (struct step_options){.reverses_rollback = r->verdict == VERDICT_APPLIED,

@@ -11,6 +11,7 @@
 #define FLORIN_CTL_PLAYER_FILE_H
 
 #include "statemachine/files/csv/units.h"
+#include "statemachine/types/specs/record_fields.h"
 #include "cluster-config/ctl/files/input.h"
 
 enum {
@@ -50,8 +51,8 @@ enum player_field {
     IMPORT_ROUND,
     IMPORT_GAME,
     IMPORT_KIND,
-    IMPORT_SPINS,
-    IMPORT_FIELDS,
+    IMPORT_FIRST_PROVIDED, /* + the index in PROVIDER_FIELDS */
+    IMPORT_FIELDS = IMPORT_FIRST_PROVIDED + PROVIDER_FIELD_COUNT,
 };
 
 /* The columns of one kind of file. */

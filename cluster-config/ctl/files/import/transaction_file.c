@@ -46,12 +46,14 @@ static const char *pending_words(struct slice header)
                : PENDING;
 }
 
+#define HEADER(name, ...) #name,
+
 const struct import_form transaction_form = {
     .names = {"player|player_id|user_id", "currency|currency_code", "amount",
               [IMPORT_UNTIL] = "at|created_at|booked_at|timestamp", [IMPORT_UNIT] = "unit",
               [IMPORT_TYPE] = "type|transaction_type", "id|transaction_id", "provider", "gateway",
               "bet|bet_id", "original|original_id", "reference|ref_id", "round|round_id",
-              "game|game_id", "kind", "spins"},
+              "game|game_id", "kind", PROVIDER_FIELDS(HEADER)},
     /* If a bet's `payout` of 25 were dropped, the provider's retry of that win would pay 25 again.
      * If its `status` of `rejected` were dropped, a rollback would return a stake that was never
      * taken. */
@@ -166,7 +168,9 @@ static int write_cells(struct player_file *f, int type, const struct slice *cell
     }
     if (type <= WIN) {
         writer_put_given(w, "kind", slice_of(kind != WIN_PLAIN ? win_kind_name(kind) : ""));
-        writer_put_given(w, "spins", cells[IMPORT_SPINS]);
+        for (int field = IMPORT_FIRST_PROVIDED; field < IMPORT_FIELDS; field++) {
+            writer_put_given(w, transaction_form.names[field], cells[field]);
+        }
     }
     return 0;
 }
