@@ -16,8 +16,9 @@ SLOW_ALONE   := count-node
 SLOW_TIMED   := e2e-check security-test release-runner-test e2e-console cluster-slow stored-test \
                 after:previous-release 'docs-test bench-brief' 'jepsen-short upgrade-test'
 # The last two can use every core, in case they outlast the timed suites.
-SLOW_UNTIMED := tidy previous-release clang-check model laws replay replay-faults-plain failover-model \
-                count-apply asan-programs asan-untimed client-lint site lint 'sim SEEDS=$(CHECK_SEEDS)'
+SLOW_UNTIMED := tidy previous-release clang-scenarios model laws replay replay-faults-plain \
+                failover-model count-apply asan-programs asan-untimed client-lint site lint \
+                'sim SEEDS=$(CHECK_SEEDS)'
 
 run_steps = tests/check.py $(BUILD)/logs/$@ $(JOBS)
 
