@@ -145,7 +145,7 @@ static bool follows_empty_head(const struct parsed_head *p)
 
 static int check_layout(const struct parsed_head *p, struct problem *problem)
 {
-    char *line_end = strchr(p->version, '\0');
+    char *line_end = (char *)strchr(p->version, '\0'); /* in p->buffer */
 
     if (p->n_fields > HEAD_FIELDS_MAX || follows_empty_head(p)) {
         return head_reject(400, problem);
@@ -154,7 +154,7 @@ static int check_layout(const struct parsed_head *p, struct problem *problem)
         if (p->fields[i].name != line_end + 2 || !is_well_formed(&p->fields[i])) {
             return head_reject(400, problem);
         }
-        line_end = strchr(p->fields[i].value, '\0');
+        line_end = (char *)strchr(p->fields[i].value, '\0');
     }
     if (line_end + 4 - p->buffer > HEAD_MAX) {
         return head_reject(413, problem);

@@ -233,7 +233,8 @@ static int read_row(struct csv_table *t, struct csv_reader *r, struct csv_row *r
     const int rc = csv_reader_next(r, row, fault);
 
     for (int i = 0; rc == 1 && t->options.spreadsheet && i < row->n_cells; i++) {
-        char *at = strchr(row->cells[i].base, CSV_LINE_BREAK); /* in the reader's buffer */
+        /* The cell lies in the reader's buffer, which is writable. */
+        char *at = (char *)strchr(row->cells[i].base, CSV_LINE_BREAK);
 
         t->wrapped[i] = at != NULL;
         for (; at != NULL; at = strchr(at, CSV_LINE_BREAK)) {
