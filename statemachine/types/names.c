@@ -1,6 +1,8 @@
 /* The names of what commands hold, both ways. */
 #include "statemachine/types/command_spec.h"
 
+#include "statemachine/base/count.h"
+
 static const char *const win_kinds[] = {"win", "jackpot", "promo", "freespin"};
 static const char *const roles[] = {"none",     "provider", "gateway",
                                     "platform", "operator", "auditor"};
@@ -12,8 +14,6 @@ static const char *const ids_scopes[] = {"provider", "player"};
 static const char *const limit_kinds[] = {"deposit", "stake", "loss", "net_deposit"};
 static const char *const limit_setters[] = {"player", "operator", "rule_set"};
 static const char *const limit_periods[] = {"day", "week", "month"};
-
-#define COUNT(names) (sizeof(names) / sizeof *(names))
 
 static const char *name_of(const char *const *names, size_t n, unsigned value)
 {

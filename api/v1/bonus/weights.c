@@ -5,8 +5,7 @@
 #include "api/v1/bonus/render_bonus.h"
 #include "api/v1/commands.h"
 #include "api/v1/handlers.h"
-
-#define COUNT(table) (sizeof(table) / sizeof *(table))
+#include "statemachine/base/count.h"
 
 static int read_percent(const struct value *object, const char *name, uint8_t *percent,
                         struct problem *problem)

@@ -12,10 +12,9 @@
 #include "api/request/fields.h"
 #include "api/v1/bonus/handlers.h"
 #include "api/v1/bulk/file.h"
+#include "statemachine/base/count.h"
 #include "statemachine/types/dialect/foreign_id.h"
 #include "statemachine/types/shard/shard.h"
-
-#define COUNT(table) (sizeof(table) / sizeof *(table))
 
 enum { READ_BYTES = 64 << 10, OPTION_BYTES_MAX = 2000 };
 

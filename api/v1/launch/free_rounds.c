@@ -13,8 +13,8 @@
 #include "api/v1/launch/issuing.h"
 #include "api/v1/notices/notices.h"
 #include "api/v1/render.h"
+#include "statemachine/base/count.h"
 
-#define COUNT(table) (sizeof(table) / sizeof *(table))
 #define OF_COMMAND(name, member, kind, required)                                                   \
     {name, FIELD_##kind, offsetof(struct command, member), required}
 

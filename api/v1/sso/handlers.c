@@ -32,8 +32,7 @@
 #include "api/v1/staff/key_rights.h"
 #include "api/v1/staff/key_owner.h"
 #include "consensus/os/system_clock.h"
-
-#define COUNT(table) (sizeof(table) / sizeof *(table))
+#include "statemachine/base/count.h"
 
 enum { PARAMETER_MAX = 4096, KEY_HASH_BYTES = 16, SECRET_BYTES = 32 };
 

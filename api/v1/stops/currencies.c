@@ -4,8 +4,8 @@
 #include "api/v1/render.h"
 #include "api/v1/similar_name.h"
 #include "api/v1/stops/handlers.h"
+#include "statemachine/base/count.h"
 
-#define COUNT(table) (sizeof(table) / sizeof *(table))
 #define CEILING_FIELDS                                                                             \
     {"max_win", .kind = FIELD_SKIP},                                                               \
     {                                                                                              \

@@ -12,10 +12,10 @@
 #include "api/v1/reports/consult.h"
 #include "api/v1/stops/handlers.h"
 #include "consensus/os/system_clock.h"
+#include "statemachine/base/count.h"
 #include "statemachine/types/stops/stop.h"
 
-#define COUNT(table) (sizeof(table) / sizeof *(table))
-#define AT(member)   offsetof(struct command, member)
+#define AT(member) offsetof(struct command, member)
 
 enum { REPORTS_WAIT_MS = 1000 }; /* for all shards together */
 

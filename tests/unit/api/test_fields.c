@@ -7,8 +7,7 @@
 
 #include "api/codec/body.h"
 #include "api/request/fields.h"
-
-#define COUNT(table) (sizeof(table) / sizeof *(table))
+#include "statemachine/base/count.h"
 
 struct target {
     uint8_t scale;

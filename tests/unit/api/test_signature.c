@@ -9,8 +9,7 @@
 #include "api/http/network.h"
 #include "api/auth/signature.h"
 #include "api/codec/time.h"
-
-#define COUNT(table) (sizeof(table) / sizeof *(table))
+#include "statemachine/base/count.h"
 
 static void a_signature_is_what_others_compute(void **state)
 {

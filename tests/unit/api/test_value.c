@@ -8,9 +8,9 @@
 #include <stdlib.h>
 
 #include "api/codec/body.h"
+#include "statemachine/base/count.h"
 
-#define COUNT(table) (sizeof(table) / sizeof *(table))
-#define BYTES(text)  ((struct slice){text, sizeof(text) - 1})
+#define BYTES(text) ((struct slice){text, sizeof(text) - 1})
 
 /* Parses a copy of exactly this length, so that a sanitizer sees a read beyond it. The copy is for
  * the caller to free, after the tree. */
