@@ -36,7 +36,7 @@ $(TEST_ARCHIVES):
 # without their checked wrappers.
 define link_preloaded
 @mkdir -p $(@D)
-$(call say,CC)$(CC) $(filter-out -fPIE -D_FORTIFY_SOURCE=2 -fsanitize=% -MMD -MP,$(CFLAGS)) -fPIC -shared $(filter %.c,$^) -ldl -o $@
+$(call say,CC)$(CC) $(filter-out -fPIE -D_FORTIFY_SOURCE=% -fsanitize=% -MMD -MP,$(CFLAGS)) -fPIC -shared $(filter %.c,$^) -ldl -o $@
 endef
 
 # In the optimized build, these tests would take longer to optimize than to run. The simulator and

@@ -39,7 +39,7 @@ struct entry {
     uint64_t at_ms, first_at_ms, count;
     char request_id[ID_MAX + 1], from[NETWORK_TEXT_MAX];
     size_t len;
-    char facts[];
+    char facts[] __attribute__((counted_by(len)));
 };
 
 struct row {

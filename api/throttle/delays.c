@@ -31,7 +31,7 @@ struct entry {
     uint64_t end_us;
     int fd;
     size_t len;
-    char response[];
+    char response[] __attribute__((counted_by(len)));
 };
 
 struct delays {

@@ -48,7 +48,7 @@ struct feed_ahead {
     struct page *current;     /* is being visited; NULL before the first scan */
     struct cursor unvisited;  /* in that page */
     size_t n_pages, n_opened; /* pages are opened in turn */
-    struct page pages[];
+    struct page pages[] __attribute__((counted_by(n_pages)));
 };
 
 static bool is_unwanted(const struct feed_ahead *ahead)
