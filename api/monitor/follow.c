@@ -349,7 +349,7 @@ static int carry_out(struct follower *follower, struct shard_call *call, struct 
 
         quiet.problem = &(struct problem){0}; /* a lost race is repeated in the next round */
         p->roster.followed_id = p->followed_id;
-        roster_write(&quiet, &p->roster);
+        (void)roster_write(&quiet, &p->roster);
     }
     return p->incomplete ? -1 : 0;
 }

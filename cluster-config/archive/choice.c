@@ -98,7 +98,7 @@ static uint64_t end_ms(const struct archive_target *t, const struct archive_file
     size_t n;
 
     note_time(&latest_ms, last_base->last, last_base->clock_ms);
-    archive_last_segment(t->remote, t->shard_dir, last_base->history, &last, &n, &ignored);
+    (void)archive_last_segment(t->remote, t->shard_dir, last_base->history, &last, &n, &ignored);
     replay_each_time(&reader, last_base->history, last.first > 2 ? last.first - 2 : 0, note_time,
                      &latest_ms);
     replay_close(&reader);
@@ -306,7 +306,7 @@ static bool sibling_reaches(const struct archive_target *t, const char *director
     bool reaches = false;
 
     if (strcmp(archive_path(other.shard_dir, "%s/%s", t->dir, directory), t->shard_dir) != 0) {
-        archive_list_bases(other.shard_dir, NULL, &bases, &ignored);
+        (void)archive_list_bases(other.shard_dir, NULL, &bases, &ignored);
     }
     for (size_t i = bases.n; !reaches && i-- > 0;) {
         reaches = end_ms(&other, &bases.files[i]) >= t->time_ms;
@@ -335,7 +335,7 @@ static bool may_be_idle(const struct replay *r, const struct archive_bases *base
             return false;
         }
     }
-    archive_list_shards(r->target->dir, &shards, &ignored);
+    (void)archive_list_shards(r->target->dir, &shards, &ignored);
     for (size_t i = 0; !found && i < shards.n; i++) {
         found = sibling_reaches(r->target, shards.entries[i]->d_name);
     }

@@ -154,7 +154,7 @@ static void fill_placeholder(struct archive_remote *remote, const char *path, co
 
     archive_path(incoming, "%s/" INCOMING, remote->dir);
     archive_path(arrived, "%s%s", incoming, name);
-    archive_remove_tree(incoming, &ignored);
+    (void)archive_remove_tree(incoming, &ignored);
     if (rclone_copy(remote->name, name, incoming, stage, &remote->failure) == 0 &&
         rename(arrived, path) != 0) {
         if (errno == ENOENT) {
@@ -164,7 +164,7 @@ static void fill_placeholder(struct archive_remote *remote, const char *path, co
             fault_set(&remote->failure, "cannot replace %s: %s", path, strerror(errno));
         }
     }
-    archive_remove_tree(incoming, &ignored);
+    (void)archive_remove_tree(incoming, &ignored);
 }
 
 /* Whether rclone's fault says that the file has changed during its download. On some storage, such
@@ -188,7 +188,7 @@ static void download(struct archive_remote *remote, const char *path)
     if (is_placeholder(path)) {
         fill_placeholder(remote, path, stage);
     } else {
-        rclone_copy(remote->name, name, remote->dir, stage, &remote->failure);
+        (void)rclone_copy(remote->name, name, remote->dir, stage, &remote->failure);
     }
 }
 

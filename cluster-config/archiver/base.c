@@ -178,8 +178,8 @@ static bool is_outgrown(struct archiver *a, const struct archive_file *base)
         strcmp(a->since_base.base.history, base->history) != 0) {
         a->since_base = (struct log_size){.base = *base, .until = base->last};
     }
-    archive_each_segment(NULL, a->shard_dir, base->history, a->since_base.until, add_segment_size,
-                         a, &ignored);
+    (void)archive_each_segment(NULL, a->shard_dir, base->history, a->since_base.until,
+                               add_segment_size, a, &ignored);
     return a->since_base.bytes * BASE_TO_LOG >= archiver_file_bytes(a, base);
 }
 

@@ -65,12 +65,12 @@ static bool is_encrypted(const char *dir)
     struct fault ignored;
     bool found = false;
 
-    archive_list_shards(dir, &shards, &ignored);
+    (void)archive_list_shards(dir, &shards, &ignored);
     for (size_t i = 0; i < shards.n; i++) {
         struct archive_bases bases;
 
         archive_path(path, "%s/%s", dir, shards.entries[i]->d_name);
-        archive_list_bases(path, NULL, &bases, &ignored);
+        (void)archive_list_bases(path, NULL, &bases, &ignored);
         found = found || (bases.n > 0 && bases.files[bases.n - 1].encrypted);
         free(bases.files);
     }

@@ -144,7 +144,8 @@ bool archiver_storage_changed(const struct archiver *a, const char *history)
     const bool has_changed = note != NULL && !ctl_text_is(note, "rclone", hash);
 
     if (note == NULL) {
-        archiver_note_write(a, history, STORAGE_FILE, json_pack("{ss}", "rclone", hash), &ignored);
+        (void)archiver_note_write(a, history, STORAGE_FILE, json_pack("{ss}", "rclone", hash),
+                                  &ignored);
     }
     json_decref(note);
     return has_changed;

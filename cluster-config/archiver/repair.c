@@ -94,8 +94,8 @@ static void warn_of_cold(const struct batch *b, const char *class)
                  "read until they are retrieved. Keep the files within --keep in a class with "
                  "instant access",
                  a->shard, b->remote, class);
-        archiver_note_write(a, b->first.history, COLD_FILE, json_pack("{sI}", "warned_s", now_s),
-                            &ignored);
+        (void)archiver_note_write(a, b->first.history, COLD_FILE,
+                                  json_pack("{sI}", "warned_s", now_s), &ignored);
     }
     json_decref(note);
 }

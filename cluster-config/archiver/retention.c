@@ -217,7 +217,7 @@ void archiver_name_kept_histories(const struct archiver *a, struct fault *fault)
     struct archive_listing histories;
     struct fault ignored;
 
-    archive_list_histories(a->shard_dir, &histories, &ignored);
+    (void)archive_list_histories(a->shard_dir, &histories, &ignored);
     const size_t n = a->settings->upload_command != NULL ? count_kept(a, &histories) : 0;
 
     if (n > 0) {

@@ -309,7 +309,7 @@ static void follow_known_shards(const struct ctl *ctl, const struct archive_sett
     struct archive_listing shards;
     struct fault ignored;
 
-    archive_list_shards(settings->dir, &shards, &ignored);
+    (void)archive_list_shards(settings->dir, &shards, &ignored);
     for (size_t i = 0; i < shards.n; i++) {
         follow_shard(ctl, settings, followed,
                      shards.entries[i]->d_name + strlen(ARCHIVE_SHARD_PREFIX), NULL);

@@ -150,7 +150,7 @@ uint64_t archiver_protected(const struct archiver *a, const char *history)
     struct fault ignored;
     bool has_base = false;
 
-    archive_list_bases(a->shard_dir, history, &bases, &ignored);
+    (void)archive_list_bases(a->shard_dir, history, &bases, &ignored);
     for (size_t i = bases.n; !has_base && i-- > 0;) {
         const struct archive_file *f = &bases.files[i];
 
@@ -233,7 +233,7 @@ static bool latest_point_needs(const struct archiver *a, const char *history, ui
     struct archive_bases bases;
     struct fault ignored;
 
-    archive_list_bases(a->shard_dir, NULL, &bases, &ignored);
+    (void)archive_list_bases(a->shard_dir, NULL, &bases, &ignored);
     const struct archive_file *newest = bases.n > 0 ? &bases.files[bases.n - 1] : NULL;
     const int order = newest != NULL ? strcmp(newest->history, history) : -1;
     const bool needs = order < 0 || (order == 0 && newest->last < index);

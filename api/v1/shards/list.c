@@ -108,7 +108,7 @@ int handle_shard_list(struct exchange *x)
     if (call.shards != NULL && call.shards->drill) {
         struct health *own = &health[SHARD_HOME];
 
-        shard_status_read(&part, SHARD_LOCAL, TICKET_STALE_QUERY, &own->state);
+        (void)shard_status_read(&part, SHARD_LOCAL, TICKET_STALE_QUERY, &own->state);
         own->status = "drill";
         snprintf(own->detail, sizeof own->detail, "It " SHARD_DRILL_TEXT ".");
         if (own->state.name[0] != '\0') {

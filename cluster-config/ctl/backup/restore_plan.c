@@ -154,8 +154,9 @@ static bool has_passed_over(const struct planner *p, const char *shard, uint64_t
     if (named == NULL || generation_of_history(named) >= generation) {
         return false;
     }
-    archive_list_histories(archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%s", p->source, shard),
-                           &histories, &ignored);
+    (void)archive_list_histories(
+        archive_path(path, "%s/" ARCHIVE_SHARD_PREFIX "%s", p->source, shard), &histories,
+        &ignored);
     for (size_t i = 0; i < histories.n; i++) {
         found |= generation_of_history(histories.entries[i]->d_name) == generation;
     }

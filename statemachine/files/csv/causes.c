@@ -79,9 +79,10 @@ void csv_survey(struct csv_table *t, bool lacks_unit)
     while (csv_table_next(t, &invalid) == 1) {
         for (int i = 0; i < t->row.n_cells; i++) {
             if (t->amounts.columns[i]) {
-                csv_amount_in_unit(t, i, unit, slice_of(""), NANOS_SCALE, &(nanos){0}, &invalid);
+                (void)csv_amount_in_unit(t, i, unit, slice_of(""), NANOS_SCALE, &(nanos){0},
+                                         &invalid);
             } else if (t->dates.columns[i]) {
-                csv_date(t, i, &(struct csv_date){0}, &invalid);
+                (void)csv_date(t, i, &(struct csv_date){0}, &invalid);
             }
         }
     }
