@@ -22,7 +22,7 @@ struct divergence {
 
 /* Checks whether the machine's chain contains `head`. If so, raises d->agreed_seq and returns 0. If
  * not, fills in the rest of *d and returns 1. Returns -1 if the store fails. */
-int divergence_check(struct machine *m, const uint8_t head[MACHINE_CHECK_BYTES],
-                     struct divergence *d, struct fault *fault);
+[[nodiscard]] int divergence_check(struct machine *m, const uint8_t head[MACHINE_CHECK_BYTES],
+                                   struct divergence *d, struct fault *fault);
 
 #endif

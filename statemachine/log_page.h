@@ -40,8 +40,8 @@ void log_page_append(struct bytes *out, const struct log_page_entry *entry);
 
 /* Checks a whole page: its indexes are consecutive and committed, its terms never fall, and nothing
  * follows its last entry. On 0, *entries borrows `data` and is ready for log_page_next. */
-int log_page_decode(struct slice data, struct log_page *page, struct cursor *entries,
-                    struct fault *fault);
+[[nodiscard]] int log_page_decode(struct slice data, struct log_page *page, struct cursor *entries,
+                                  struct fault *fault);
 
 /* Takes the next entry, whose payload borrows the page. False at the end. */
 bool log_page_next(struct cursor *entries, struct log_page_entry *entry);

@@ -33,7 +33,8 @@ bool saved_filter_is_due(const struct machine *m);
  * call this while the loop goes on, but not at the same time as machine_read_ids or
  * machine_end_read_ids. Returns 1 when the copy is complete, 0 if `append` stopped it, or -1 with
  * the fault. */
-int saved_filter_write(struct machine *m, bool (*append)(void *context, const void *, size_t),
-                       void *context, struct fault *fault);
+[[nodiscard]] int saved_filter_write(struct machine *m,
+                                     bool (*append)(void *context, const void *, size_t),
+                                     void *context, struct fault *fault);
 
 #endif

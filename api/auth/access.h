@@ -19,7 +19,8 @@ struct access {
 void access_init(struct access *access, bool disabled, const struct policy *policy);
 
 /* Admits one request and counts it in the limiter's `bucket`. 0, or -1 with 403 or 429. */
-int access_check(const struct access *access, const char *principal, const char *address,
-                 struct limiter *limiter, const char *bucket, struct problem *problem);
+[[nodiscard]] int access_check(const struct access *access, const char *principal,
+                               const char *address, struct limiter *limiter, const char *bucket,
+                               struct problem *problem);
 
 #endif

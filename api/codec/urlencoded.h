@@ -15,7 +15,7 @@ int urlencoded_decode(struct slice text, char plus, char *out, size_t most);
  * meaning here. The guarantees of value.h hold: names are unique, and all text is UTF-8 without
  * NUL. *tree must be empty, and the caller releases it. 0, or -1 with the problem and an empty
  * tree. */
-int urlencoded_parse(struct slice form, struct tree *tree, struct problem *problem);
+[[nodiscard]] int urlencoded_parse(struct slice form, struct tree *tree, struct problem *problem);
 
 /* Appends one name or value as PHP's http_build_query encodes it. */
 void urlencoded_append(struct bytes *out, struct slice text);

@@ -41,9 +41,9 @@ const struct dialect *endpoints_dialect(const struct endpoints *endpoints, struc
 /* Both return 1 with a reference that the caller releases, 0 if the principal has no dialect, or -1
  * with x->problem. `name` must be a valid id. endpoint_find uses the cache, and this node's own
  * state after a miss. endpoint_read always queries, and caches nothing. */
-int endpoint_find(struct exchange *x, struct slice name, struct endpoint **endpoint);
-int endpoint_read(struct exchange *x, enum ticket_kind kind, struct slice name,
-                  struct endpoint **endpoint);
+[[nodiscard]] int endpoint_find(struct exchange *x, struct slice name, struct endpoint **endpoint);
+[[nodiscard]] int endpoint_read(struct exchange *x, enum ticket_kind kind, struct slice name,
+                                struct endpoint **endpoint);
 /* Takes a further reference, which any thread may release. */
 struct endpoint *endpoint_retain(struct endpoint *endpoint);
 void endpoint_release(struct endpoint *endpoint);

@@ -18,7 +18,7 @@ enum url_class {
 enum url_class url_classify(const char *url);
 
 /* 0 if the file can serve as a request's ca_file, or -1. */
-int outbound_check_ca_file(const char *path, struct fault *fault);
+[[nodiscard]] int outbound_check_ca_file(const char *path, struct fault *fault);
 
 /* Keeps a connection open between requests. One thread uses it at a time. */
 struct outbound_client;
@@ -47,7 +47,8 @@ struct outbound_request {
 
 /* Appends the response's body and returns its status, or returns -1. The fault quotes nothing of
  * the response, and only the host of the request. */
-int outbound_send(struct outbound_client *client, const struct outbound_request *request,
-                  struct bytes *response, struct fault *fault);
+[[nodiscard]] int outbound_send(struct outbound_client *client,
+                                const struct outbound_request *request, struct bytes *response,
+                                struct fault *fault);
 
 #endif

@@ -21,8 +21,8 @@ void game_caches_free(struct game_caches *caches);
 
 /* Writes a page of the provider's games into the open map x->w. If there is no list yet, this may
  * wait up to x->timeout_ms for the first one. 0, or -1 with x->problem. Worker threads. */
-int game_cache_write(struct exchange *x, struct endpoint *endpoint, struct slice after,
-                     size_t limit);
+[[nodiscard]] int game_cache_write(struct exchange *x, struct endpoint *endpoint,
+                                   struct slice after, size_t limit);
 
 /* Appends one game as JSON. Appends nothing if the list lacks the game, or if no list arrives
  * within `wait_ms`. The caller must hold a slot of the upstream. Worker threads. */
@@ -33,8 +33,9 @@ void game_cache_find(struct exchange *x, struct endpoint *endpoint, struct slice
  * may wait for a fetch, so the caller must hold a slot of the upstream. With `renews`, it first
  * tries to refresh the list ahead of time, unless the list is very recent. 0, or -1 with
  * x->problem. Worker threads. */
-int game_cache_stakes(struct exchange *x, struct endpoint *endpoint, struct slice game,
-                      struct slice currency, bool renews, struct bytes *json);
+[[nodiscard]] int game_cache_stakes(struct exchange *x, struct endpoint *endpoint,
+                                    struct slice game, struct slice currency, bool renews,
+                                    struct bytes *json);
 
 /* Appends the two parts of the answer to another node's question: see game_peers.h. */
 void game_cache_offer(struct game_caches *caches, struct slice question, struct bytes *offer,

@@ -19,20 +19,23 @@ void response_release(struct provider_response *r);
 
 /* Fills r->tree with at most `values_max` values. Fails unless the response is a success in JSON.
  */
-int response_parse(const struct launcher *launcher, struct provider_response *r,
-                   unsigned values_max, struct fault *fault);
+[[nodiscard]] int response_parse(const struct launcher *launcher, struct provider_response *r,
+                                 unsigned values_max, struct fault *fault);
 
 /* Appends the URL of the launched game. `base` is the provider's launch_url. The game's URL must be
  * https, unless `base` is plain http too. */
-int response_game_url(const struct launcher *launcher, const struct provider_response *r,
-                      struct slice base, struct bytes *url, struct fault *fault);
+[[nodiscard]] int response_game_url(const struct launcher *launcher,
+                                    const struct provider_response *r, struct slice base,
+                                    struct bytes *url, struct fault *fault);
 
 enum { ACCESS_TOKEN_MAX = 2048 };
 
 /* Copies the access token from the response to a login. The token has only visible ASCII
  * characters, so it is safe in a header. */
-int response_access_token(const struct launcher *launcher, const struct provider_response *r,
-                          char token[static ACCESS_TOKEN_MAX + 1], struct fault *fault);
+[[nodiscard]] int response_access_token(const struct launcher *launcher,
+                                        const struct provider_response *r,
+                                        char token[static ACCESS_TOKEN_MAX + 1],
+                                        struct fault *fault);
 
 /* The progress through a game list. All zero before the first page; the caller releases `cursor`.
  */
@@ -43,7 +46,8 @@ struct list_position {
 };
 
 /* Adds one page of the game list, and advances the position. */
-int response_games(const struct launcher *launcher, const struct provider_response *r,
-                   struct game_list *games, struct list_position *position, struct fault *fault);
+[[nodiscard]] int response_games(const struct launcher *launcher, const struct provider_response *r,
+                                 struct game_list *games, struct list_position *position,
+                                 struct fault *fault);
 
 #endif

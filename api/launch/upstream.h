@@ -39,8 +39,8 @@ struct upstream *upstream_of(struct upstreams *upstreams, const struct endpoint 
 
 /* Takes a slot, which the caller gives back with upstream_leave. Never waits. Returns 0, or -1 with
  * the problem if the provider is at its limit or the node is stopping. */
-int upstream_enter(struct upstream *upstream, const struct endpoint *endpoint,
-                   enum upstream_call call, struct problem *problem);
+[[nodiscard]] int upstream_enter(struct upstream *upstream, const struct endpoint *endpoint,
+                                 enum upstream_call call, struct problem *problem);
 /* Takes a slot only if the provider is far below its limit, and returns whether it did. This is for
  * a wait that must not crowd out launches. */
 bool upstream_enter_if_quiet(struct upstream *upstream, const struct endpoint *endpoint);
@@ -60,8 +60,8 @@ struct upstream_request {
 /* Makes the call, with any login or retry that it needs, and blocks for up to timeout_ms. Returns 0
  * if the response is a success and has been parsed, or -1 with a fault that is safe to log. The
  * caller releases the response in both cases. */
-int upstream_send(struct upstream *upstream, const struct upstream_request *request,
-                  struct provider_response *response, struct fault *fault);
+[[nodiscard]] int upstream_send(struct upstream *upstream, const struct upstream_request *request,
+                                struct provider_response *response, struct fault *fault);
 
 /* Counts a whole call, which began at `start_us` (time_steady_us), once its response is read. */
 void upstream_count(struct upstream *upstream, enum upstream_call call, bool ok, uint64_t start_us);

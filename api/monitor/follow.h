@@ -25,9 +25,9 @@ struct follower {
 /* Makes one round of these changes. Call it regularly on the leader. It
  * does nothing in an unsharded cluster, or on a shard that was restored and not repaired. It
  * extends the call's deadline. */
-int follow_members(struct follower *follower, struct shard_call *call);
+[[nodiscard]] int follow_members(struct follower *follower, struct shard_call *call);
 
 /* Sets *follows to whether a shard's endpoints include a URL from its roster. */
-int follow_read_mode(const struct shard_call *call, unsigned shard, bool *follows);
+[[nodiscard]] int follow_read_mode(const struct shard_call *call, unsigned shard, bool *follows);
 
 #endif

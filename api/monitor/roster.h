@@ -7,14 +7,14 @@
 #include "statemachine/types/shard/roster.h"
 
 /* *roster borrows from *storage, which the caller releases, also after a failure. */
-int roster_read(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
-                struct roster *roster, struct bytes *storage);
+[[nodiscard]] int roster_read(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
+                              struct roster *roster, struct bytes *storage);
 /* Increments the roster's revision, and stores the roster in this node's cluster. This is a
  * compare-and-set: it fails if another node has stored that revision first. */
-int roster_write(const struct shard_call *call, struct roster *roster);
+[[nodiscard]] int roster_write(const struct shard_call *call, struct roster *roster);
 
 /* This node's view of its cluster. */
-int members_read(const struct shard_call *call, struct cluster_status *status);
+[[nodiscard]] int members_read(const struct shard_call *call, struct cluster_status *status);
 /* The member's peer address, or NULL if the id is no member. Borrows from the status. */
 const char *member_address(const struct cluster_status *status, uint64_t id);
 
@@ -42,8 +42,8 @@ void self_report_urls(const struct self_report *self, const char *peer_address,
 
 /* Brings this node's entry in the roster up to date. If the cluster has no roster yet, this creates
  * one only if the cluster is a shard, or if this node has several secret box keys. */
-int roster_report(const struct shard_call *call, const struct self_report *self);
+[[nodiscard]] int roster_report(const struct shard_call *call, const struct self_report *self);
 /* Like roster_report, but reads the roster linearizably, and always creates a missing roster. */
-int roster_join(const struct shard_call *call, const struct self_report *self);
+[[nodiscard]] int roster_join(const struct shard_call *call, const struct self_report *self);
 
 #endif

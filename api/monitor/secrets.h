@@ -26,8 +26,9 @@ struct opened_secret {
 /* Returns 0 to go on, 1 to stop, or -1 with the call's problem. */
 typedef int secret_visit_fn(const struct opened_secret *secret, void *context);
 
-int secrets_visit(const struct api *api, const struct shard_call *call, unsigned shard,
-                  enum ticket_kind kind, secret_visit_fn *visit, void *context);
+[[nodiscard]] int secrets_visit(const struct api *api, const struct shard_call *call,
+                                unsigned shard, enum ticket_kind kind, secret_visit_fn *visit,
+                                void *context);
 
 struct secret_counts {
     unsigned by_key[KEYRING_MAX];
@@ -35,12 +36,13 @@ struct secret_counts {
     char first_undecryptable[ID_MAX + 32];
 };
 
-int secrets_count(const struct api *api, const struct shard_call *call, unsigned shard,
-                  enum ticket_kind kind, struct secret_counts *counts);
+[[nodiscard]] int secrets_count(const struct api *api, const struct shard_call *call,
+                                unsigned shard, enum ticket_kind kind,
+                                struct secret_counts *counts);
 
 /* Checks a state machine that no node is running on. Returns 0 if `ring` decrypts every required
  * secret in it, and otherwise -1 with the fault. */
-int secrets_check_state(struct machine *m, const struct keyring *ring,
-                        const struct dialect *const *dialects, struct fault *fault);
+[[nodiscard]] int secrets_check_state(struct machine *m, const struct keyring *ring,
+                                      const struct dialect *const *dialects, struct fault *fault);
 
 #endif

@@ -14,8 +14,10 @@ bool clear_names(const struct value *body, const char *field);
 
 /* Checks that `clear` names only fields of `clearable`, each at most once, and no field that the
  * body also sets. `clearable` has the form "one, two". Returns 0, or -1 with the problem. */
-int clear_check(const struct value *body, const char *clearable, struct problem *problem);
+[[nodiscard]] int clear_check(const struct value *body, const char *clearable,
+                              struct problem *problem);
 /* The same for fields in which an empty list sets nothing. */
-int clear_check_lists(const struct value *body, const char *clearable, struct problem *problem);
+[[nodiscard]] int clear_check_lists(const struct value *body, const char *clearable,
+                                    struct problem *problem);
 
 #endif

@@ -10,7 +10,7 @@
 
 /* Selects the shard of `other`, unless that is empty or the cluster is unsharded. 0, or -1 with the
  * problem set if there is no such player, or if the request has selected another shard. */
-int person_follow(struct exchange *x, struct slice other);
+[[nodiscard]] int person_follow(struct exchange *x, struct slice other);
 
 /* Corrects x->problem after a link has been rejected. A shard reports an account on another shard
  * as unknown, so this looks `other` up and reports the true cause. Always returns -1. */
@@ -22,6 +22,6 @@ int person_refuse_link(struct problem *problem);
 /* For an import of players, whose rows must be valid. Checks that each same_person_as names an
  * existing player or another row. In a sharded cluster, it then places the rows' players in the
  * directory. 0, or -1 with the problem set. */
-int person_place_rows(struct exchange *x, const struct value *list);
+[[nodiscard]] int person_place_rows(struct exchange *x, const struct value *list);
 
 #endif

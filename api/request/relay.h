@@ -9,15 +9,16 @@
 #include "api/request/shard_choice.h"
 
 /* Passes the data frames to `receive`. 0, or -1 with the call's problem. */
-int relay_send(const struct exchange *x, const struct shard_call *call, unsigned shard,
-               bool (*receive)(void *context, struct slice data), void *context);
+[[nodiscard]] int relay_send(const struct exchange *x, const struct shard_call *call,
+                             unsigned shard, bool (*receive)(void *context, struct slice data),
+                             void *context);
 
 /* Relays the request to x->shard, and copies the response to the client. Returns 0 once any of the
  * response has been copied, and otherwise -1 with the problem. */
-int relay_to_client(struct exchange *x);
+[[nodiscard]] int relay_to_client(struct exchange *x);
 
 void relay_encode(const struct exchange *x, struct bytes *out);
 /* Fills an initialized exchange, which then borrows from `encoded`. -1 if it is malformed. */
-int relay_decode(struct slice encoded, struct exchange *x);
+[[nodiscard]] int relay_decode(struct slice encoded, struct exchange *x);
 
 #endif

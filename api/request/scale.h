@@ -13,6 +13,7 @@ void scale_trim_limits(struct exchange *x, struct command *c);
 
 /* If the problem is the `bad_amount` rejection of `c`, tries to add a detail that gives the cause.
  * Returns -1, leaving the problem unchanged, if the scale could not be read. */
-int scale_explain(struct exchange *x, const struct command *c, struct problem *problem);
+[[nodiscard]] int scale_explain(struct exchange *x, const struct command *c,
+                                struct problem *problem);
 
 #endif

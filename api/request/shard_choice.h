@@ -18,36 +18,36 @@
 struct shard_call routing_call(struct exchange *x);
 
 /* For the router: sets x->topology, and x->shard if the route or its `shard` parameter decides. */
-int routing_begin(struct exchange *x);
+[[nodiscard]] int routing_begin(struct exchange *x);
 /* Sets x->shard by name. An unsharded cluster accepts "home". */
-int routing_select(struct exchange *x, struct slice name);
+[[nodiscard]] int routing_select(struct exchange *x, struct slice name);
 
 /* Sets x->shard to the shard that must apply the command. If the command creates a player, this
  * also places that player in the directory. */
-int routing_command(struct exchange *x, struct command *c);
+[[nodiscard]] int routing_command(struct exchange *x, struct command *c);
 /* Calls directory_place for players whom routing_submit_many will create. Only for a sharded
  * cluster. */
-int routing_place(struct exchange *x, struct placement *players, size_t n);
+[[nodiscard]] int routing_place(struct exchange *x, struct placement *players, size_t n);
 /* ask_submit for one command, at x->shard or at the shard that owns its id. */
-int routing_submit(struct exchange *x, struct ticket *t);
+[[nodiscard]] int routing_submit(struct exchange *x, struct ticket *t);
 /* ask_submit for commands of many players; see shards_split. */
-int routing_submit_many(struct exchange *x, struct ticket *t, bool creates);
+[[nodiscard]] int routing_submit_many(struct exchange *x, struct ticket *t, bool creates);
 /* ask_query at the shard that the query's player or id names, else at x->shard. */
-int routing_query(struct exchange *x, enum ticket_kind kind, const struct query *q, bool exempt,
-                  struct ticket **held, struct answer *a);
+[[nodiscard]] int routing_query(struct exchange *x, enum ticket_kind kind, const struct query *q,
+                                bool exempt, struct ticket **held, struct answer *a);
 
 /* Sets x->shard to the player's, unless `player` is empty. */
-int routing_follow_player(struct exchange *x, struct slice player);
+[[nodiscard]] int routing_follow_player(struct exchange *x, struct slice player);
 /* Makes a token that names the player's shard or, without a player, x->shard. */
-int routing_make_token(struct exchange *x, struct slice player, struct token *token);
+[[nodiscard]] int routing_make_token(struct exchange *x, struct slice player, struct token *token);
 /* Sets x->shard to the one that a token or a session id names. */
-int routing_follow_token(struct exchange *x, struct slice text);
+[[nodiscard]] int routing_follow_token(struct exchange *x, struct slice text);
 /* Sets x->shard to the shard with this number, or to the home shard if there is no such shard. */
-int routing_follow_shard(struct exchange *x, unsigned shard);
+[[nodiscard]] int routing_follow_shard(struct exchange *x, unsigned shard);
 
 /* Prepares a read of every shard: fails if a shard is down. Unless the read is stale, this first
  * fetches the current shard map. */
-int routing_cover_all(struct exchange *x, enum ticket_kind kind);
+[[nodiscard]] int routing_cover_all(struct exchange *x, enum ticket_kind kind);
 /* The number of shards, which is 1 in an unsharded cluster. */
 unsigned routing_shard_count(const struct exchange *x);
 /* The shard's name, which borrows from the topology. Empty in an unsharded cluster. */

@@ -13,28 +13,29 @@
 struct actor audit_actor(const struct exchange *x);
 
 /* Applies one command. A rejection by the ledger is a problem. */
-int commands_run(struct exchange *x, struct command *c, struct ticket **held,
-                 struct outcome *outcome);
+[[nodiscard]] int commands_run(struct exchange *x, struct command *c, struct ticket **held,
+                               struct outcome *outcome);
 
 /* The same, for a caller that does not read the outcome. Nothing is held. */
-int commands_apply(struct exchange *x, struct command *c);
+[[nodiscard]] int commands_apply(struct exchange *x, struct command *c);
 
 /* Writes the audit event `call` on the player's shard, for a command that is about to be sent. Its
  * detail is `words`, which is empty or ends with a space, and then the names of the command. */
-int commands_audit(struct exchange *x, const char *call, const char *words, const struct command *c,
-                   struct slice player);
+[[nodiscard]] int commands_audit(struct exchange *x, const char *call, const char *words,
+                                 const struct command *c, struct slice player);
 
 /* Two steps of commands_run, for use before and after routing_submit. commands_ask completes the
  * command, chooses its shard and encodes it into a new ticket. The caller releases that ticket, and
  * so can still read the outcome after commands_outcome has reported a rejection. */
-int commands_ask(struct exchange *x, struct command *c, struct ticket **ticket);
-int commands_outcome(const struct ticket *t, struct outcome *outcome, struct problem *problem);
+[[nodiscard]] int commands_ask(struct exchange *x, struct command *c, struct ticket **ticket);
+[[nodiscard]] int commands_outcome(const struct ticket *t, struct outcome *outcome,
+                                   struct problem *problem);
 
 /* Runs one query. A result of "not found" is a problem. */
-int reads_ask(struct exchange *x, enum ticket_kind kind, const struct query *q,
-              struct ticket **held, struct answer *a);
+[[nodiscard]] int reads_ask(struct exchange *x, enum ticket_kind kind, const struct query *q,
+                            struct ticket **held, struct answer *a);
 
 /* This node's view of the cluster. */
-int ask_status(struct exchange *x, struct cluster_status *status);
+[[nodiscard]] int ask_status(struct exchange *x, struct cluster_status *status);
 
 #endif

@@ -5,7 +5,7 @@
 #include "api/codec/problem.h"
 
 /* Sets the problem, and returns -1. `kind` is "field" or "parameter". */
-int unknown_name(struct problem *problem, const char *kind, struct slice name,
-                 const char *const *accepted, size_t n_accepted);
+[[nodiscard]] int unknown_name(struct problem *problem, const char *kind, struct slice name,
+                               const char *const *accepted, size_t n_accepted);
 
 #endif

@@ -21,26 +21,26 @@
     "has a catalogue that differs from the home shard's; run: florinctl shard repair"
 
 /* Appends to *log the entries of a shard after version `after`. */
-int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after,
-                   struct bytes *log);
+[[nodiscard]] int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after,
+                                 struct bytes *log);
 /* Applies entries to a shard, in as many commands as it takes. */
-int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log);
+[[nodiscard]] int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log);
 
 /* Applies the home shard's entries after the shard's version, without checking whether the shard
  * has diverged. Unless `admits`, the cluster_id of a restored shard is removed from the maps among
  * those entries, so that the shard stays restored. */
-int catalogue_copy(const struct shard_call *call, unsigned shard, const struct shard_status *status,
-                   bool admits);
+[[nodiscard]] int catalogue_copy(const struct shard_call *call, unsigned shard,
+                                 const struct shard_status *status, bool admits);
 
 /* Returns 1 if the shard has diverged. Unless the shard is SHARD_LOCAL, call->topology must come
  * from the home shard. */
-int catalogue_diverged(const struct shard_call *call, unsigned shard,
-                       const struct shard_status *status);
+[[nodiscard]] int catalogue_diverged(const struct shard_call *call, unsigned shard,
+                                     const struct shard_status *status);
 
 /* Tries to update every shard. Returns the set that may still be behind; sets no problem. */
 uint64_t catalogue_push(const struct shard_call *call);
 
 /* Brings this node's shard up to date. */
-int catalogue_poll(const struct shard_call *call);
+[[nodiscard]] int catalogue_poll(const struct shard_call *call);
 
 #endif

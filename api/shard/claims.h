@@ -23,12 +23,12 @@
 /* shard_submit for one command. If the shard answers VERDICT_UNCLAIMED, this claims the id, sets
  * *shard to its owner and submits the command there. An approval is not sent to another shard, and
  * fails with a conflict instead. */
-int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t);
+[[nodiscard]] int claims_submit(struct shard_call *call, unsigned *shard, struct ticket *t);
 
 /* shard_submit for many commands. If some get VERDICT_UNCLAIMED, this claims their ids for `shard`
  * and submits all commands again, in a new ticket that replaces *t. A command whose id another
  * shard owns keeps that verdict. */
-int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **t);
+[[nodiscard]] int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **t);
 
 /* False if this node's shard was restored, and the ticket would use a new id that another shard may
  * own. The shard's own rules may not ask for a claim, because its backup may predate level 3 or a
@@ -37,8 +37,9 @@ int claims_submit_many(struct shard_call *call, unsigned shard, struct ticket **
 bool claims_admit(const struct shard_call *call, const struct ticket *t);
 
 /* The set of shards whose ids are not all in the directory yet. */
-int claims_unswept(const struct shard_call *call, enum ticket_kind kind, uint64_t *set);
+[[nodiscard]] int claims_unswept(const struct shard_call *call, enum ticket_kind kind,
+                                 uint64_t *set);
 /* Sweeps those shards for about half of the call's time. A later call continues the work. */
-int claims_sweep(const struct shard_call *call);
+[[nodiscard]] int claims_sweep(const struct shard_call *call);
 
 #endif

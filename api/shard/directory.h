@@ -20,13 +20,13 @@
 
 /* Looks up each player whose shard is SHARD_NONE. A player who was never placed gets SHARD_HOME.
  * After -1, the unresolved players still have SHARD_NONE. */
-int directory_locate(struct shard_call *call, struct placement *players, size_t n);
+[[nodiscard]] int directory_locate(struct shard_call *call, struct placement *players, size_t n);
 
 /* Places each player on the given shard or, for SHARD_NONE, on a shard drawn by weight. A player
  * who was placed before stays there. Each placement's shard is overwritten with the result. While
  * the home shard is reopening after a restore, only a repair may place a new player on a shard that
  * is open. */
-int directory_place(struct shard_call *call, struct placement *players, size_t n);
+[[nodiscard]] int directory_place(struct shard_call *call, struct placement *players, size_t n);
 
 struct owner {
     unsigned shard; /* SHARD_HOME if none knows the id */
@@ -36,18 +36,19 @@ struct owner {
 };
 
 /* Asks one shard a QUERY_OWNER. */
-int directory_match(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
-                    const struct query *q, struct owner *owner);
+[[nodiscard]] int directory_match(const struct shard_call *call, unsigned shard,
+                                  enum ticket_kind kind, const struct query *q,
+                                  struct owner *owner);
 
 /* Finds the shard that has an id, by asking the shards a QUERY_OWNER. Fails if several shards match
  * equally well, unless those took part in a payment's handover. Also fails if a shard is
  * unavailable and no other has a conclusive match (see enum owner_match). After a conclusive match,
  * shards that have failed lately may not be asked, so a second use of the id there goes unnoticed.
  * A call with `authoritative` needs the answers of all shards. */
-int directory_find_owner(struct shard_call *call, enum ticket_kind kind, const struct query *q,
-                         struct owner *owner);
+[[nodiscard]] int directory_find_owner(struct shard_call *call, enum ticket_kind kind,
+                                       const struct query *q, struct owner *owner);
 
 /* Makes sure that call->topology has this shard. Returns 1 if no such shard exists. */
-int directory_learn_shard(struct shard_call *call, unsigned shard);
+[[nodiscard]] int directory_learn_shard(struct shard_call *call, unsigned shard);
 
 #endif

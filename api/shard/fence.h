@@ -26,23 +26,23 @@
 bool fence_is_due(const struct shard_map *later, const struct shard_status *status);
 
 /* Fences this node's shard, whose own map has this epoch. */
-int fence_raise(const struct shard_call *call, uint32_t epoch);
+[[nodiscard]] int fence_raise(const struct shard_call *call, uint32_t epoch);
 
 /* Reads another shard's map, and raises the fence if it shows that this cluster was replaced. Fails
  * only if that read fails. */
-int fence_probe(const struct shard_call *call, unsigned shard);
+[[nodiscard]] int fence_probe(const struct shard_call *call, unsigned shard);
 
 /* By a stale read: 1 if the shard is fenced at this epoch of its map, else 0 or -1. */
-int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
+[[nodiscard]] int fence_read(const struct shard_call *call, unsigned shard, uint32_t epoch);
 
 /* Notes `epoch` as that of this node's own map, and reads whether the fence is up at that epoch.
  * Pass 0 if the epoch is unchanged. */
-int fence_load(const struct shard_call *call, uint32_t epoch);
+[[nodiscard]] int fence_load(const struct shard_call *call, uint32_t epoch);
 
 /* Fails if the home shard does not answer, or if one of these shards shows a later repair than the
  * home shard does. In the second case that home shard has been replaced, and its directory may name
  * the wrong shard for a player. */
-int fence_check_directory(const struct shard_call *call, uint64_t shards);
+[[nodiscard]] int fence_check_directory(const struct shard_call *call, uint64_t shards);
 
 bool fence_is_up(const struct shards *shards);
 
@@ -56,7 +56,7 @@ bool fence_awaits_repair(const struct shard_call *call, const struct ticket *t);
 /* Call this before fence_admits for a ticket of this node's own shard. After the node's start, the
  * first tickets that a fence would stop wait here while the node asks the other shards. The monitor
  * calls this with `t` NULL, so that later requests need not wait. */
-int fence_prepare(const struct shard_call *call, const struct ticket *t);
+[[nodiscard]] int fence_prepare(const struct shard_call *call, const struct ticket *t);
 
 /* False if the ticket is one that a fence stops, while either the fence is up or `addressee` is a
  * later generation of this cluster. `addressee` is the cluster that the caller meant to reach, and

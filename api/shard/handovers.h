@@ -19,20 +19,20 @@
 #include "api/shard/shards.h"
 
 /* Moves a payment from the shard that holds it. */
-int handover_run(struct shard_call *call, struct slice gateway, struct slice id, unsigned from,
-                 unsigned to);
+[[nodiscard]] int handover_run(struct shard_call *call, struct slice gateway, struct slice id,
+                               unsigned from, unsigned to);
 
 /* Completes the handover by which the payment left *shard, and sets *shard to its holder. */
-int handover_follow(struct shard_call *call, struct slice gateway, struct slice id,
-                    unsigned *shard);
+[[nodiscard]] int handover_follow(struct shard_call *call, struct slice gateway, struct slice id,
+                                  unsigned *shard);
 
 /* Completes this shard's interrupted handovers. *settled counts the handovers, from the first on,
  * that are known to be complete. The caller starts it at 0 and keeps it between calls. */
-int handovers_resume(struct shard_call *call, uint64_t *settled);
+[[nodiscard]] int handovers_resume(struct shard_call *call, uint64_t *settled);
 
 /* Commits a shard's handover again on every shard that took part. `position` counts from 1, and the
  * result is 1 if the shard has no such handover. If a shard has assigned the payment instead, which
  * backups of different histories can cause, the repeat stops there and returns 0. */
-int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position);
+[[nodiscard]] int handover_repeat(struct shard_call *call, unsigned shard, uint64_t position);
 
 #endif

@@ -10,11 +10,11 @@
 #include "api/shard/shards.h"
 
 /* Tries the events that a shard keeps for one payment. */
-int kept_retry_payment(const struct shard_call *call, unsigned shard, struct slice gateway,
-                       struct slice payment);
+[[nodiscard]] int kept_retry_payment(const struct shard_call *call, unsigned shard,
+                                     struct slice gateway, struct slice payment);
 
 /* Tries the next few of this shard's events, beginning after the number *after. Advances *after,
  * and resets it to 0 at the end of the list. */
-int kept_retry_next(const struct shard_call *call, uint64_t *after);
+[[nodiscard]] int kept_retry_next(const struct shard_call *call, uint64_t *after);
 
 #endif

@@ -13,13 +13,13 @@
 
 #include "api/shard/shards.h"
 
-int owner_of_player(struct shard_call *call, struct slice player, unsigned *shard);
+[[nodiscard]] int owner_of_player(struct shard_call *call, struct slice player, unsigned *shard);
 /* This function also has effects. For a COMMAND_PLAYER_CREATE it places the player, and puts the
  * shard's name in the command as evidence of that placement. For an assignment it moves the payment
  * to the player's shard. It sets call->authoritative if a restored shard must decline the
  * command. */
-int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard);
-int owner_of_query(struct shard_call *call, enum ticket_kind kind, const struct query *q,
-                   unsigned *shard);
+[[nodiscard]] int owner_of_command(struct shard_call *call, struct command *c, unsigned *shard);
+[[nodiscard]] int owner_of_query(struct shard_call *call, enum ticket_kind kind,
+                                 const struct query *q, unsigned *shard);
 
 #endif

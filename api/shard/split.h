@@ -11,6 +11,7 @@
  * VERDICT_SHARD_TIMEOUT. The call itself succeeds if any part does.
  *
  * With `creates`, all players are placed first, and the call fails if any part does. */
-int shards_split(struct shard_call *call, struct ticket *t, bool creates, uint64_t *used);
+[[nodiscard]] int shards_split(struct shard_call *call, struct ticket *t, bool creates,
+                               uint64_t *used);
 
 #endif

@@ -15,7 +15,7 @@ struct shard_status {
     uint64_t seq, catalogue_version;
 };
 
-int shard_status_read(const struct shard_call *call, unsigned shard, enum ticket_kind kind,
-                      struct shard_status *status);
+[[nodiscard]] int shard_status_read(const struct shard_call *call, unsigned shard,
+                                    enum ticket_kind kind, struct shard_status *status);
 
 #endif

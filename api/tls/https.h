@@ -28,7 +28,7 @@ struct https_files {
 
 /* 0 if the files hold a certificate and its key, even an expired one; otherwise -1 with the error.
  */
-int https_files_check(const struct https_files *files, struct fault *fault);
+[[nodiscard]] int https_files_check(const struct https_files *files, struct fault *fault);
 
 struct https_options {
     const char *listen; /* "10.0.0.1:8443", "[::]:8443"; port 0: any free one */
@@ -48,7 +48,8 @@ struct https_options {
 /* Starts the relay's thread. Returns 0 once the relay is listening, or -1 with the fault. A
  * certificate that has expired or is not valid yet is used all the same, with a warning, because it
  * should not keep the whole node from starting. */
-int https_open(struct https **https, const struct https_options *options, struct fault *fault);
+[[nodiscard]] int https_open(struct https **https, const struct https_options *options,
+                             struct fault *fault);
 
 /* The port on which the relay listens. Any thread. */
 unsigned https_port(const struct https *h);
@@ -56,7 +57,8 @@ unsigned https_port(const struct https *h);
 /* Loads the certificate that new connections get from now on. Returns -1 with the fault, and keeps
  * the old certificate, if the new one is unusable or is not valid at this time. Any thread, one at
  * a time. */
-int https_reload(struct https *h, const struct https_files *files, struct fault *fault);
+[[nodiscard]] int https_reload(struct https *h, const struct https_files *files,
+                               struct fault *fault);
 
 /* The seconds until the leaf certificate expires; negative if it has expired. Like the checks of
  * https_open and https_reload, this ignores the dates of intermediate certificates. */

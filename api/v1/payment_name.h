@@ -7,6 +7,6 @@
 
 /* Returns -1 with the problem if `c` is a new deposit or chargeback under such another name, or if
  * the ledger cannot be asked. Otherwise returns 0. It books nothing. */
-int payment_name_check(struct exchange *x, const struct command *c);
+[[nodiscard]] int payment_name_check(struct exchange *x, const struct command *c);
 
 #endif

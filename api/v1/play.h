@@ -8,7 +8,7 @@
 
 #include "api/dialect/call.h"
 
-int handle_play(struct exchange *x);
+[[nodiscard]] int handle_play(struct exchange *x);
 
 /* Whether the provider must send the failed request again. */
 bool play_asks_retry(const struct exchange *x);

@@ -11,11 +11,12 @@
 #include "api/request/parameters.h"
 
 /* `last` is the seq of the last record that the reader has. `hash` is compared only if given. */
-int resume_check_ledger(struct exchange *x, uint64_t last, const struct parameter_hash *hash);
+[[nodiscard]] int resume_check_ledger(struct exchange *x, uint64_t last,
+                                      const struct parameter_hash *hash);
 
 /* For the parameters `from` and `prev_hash`. `type` is QUERY_LEDGER or QUERY_ACTIONS. Without the
  * hash every `from` is accepted, because a client may wait for a future record. */
-int resume_check_from(struct exchange *x, enum query_type type, uint64_t from,
-                      const struct parameter_hash *prev_hash);
+[[nodiscard]] int resume_check_from(struct exchange *x, enum query_type type, uint64_t from,
+                                    const struct parameter_hash *prev_hash);
 
 #endif

@@ -16,13 +16,14 @@
 
 /* Does the four steps above, and leaves the restored state in *r. Call replay_close after any
  * result. */
-int choice_replay(struct replay *r, const struct archive_target *target, struct fault *fault);
+[[nodiscard]] int choice_replay(struct replay *r, const struct archive_target *target,
+                                struct fault *fault);
 
 /* Step 4 alone, for a replay that has finished. Fails if another history puts the replay's point in
  * doubt, and does nothing if the target names a history. If two generations overlap, both histories
  * are described on stderr. If the target is the archive's end, and a newer history has no base
  * backup, a warning says so. */
-int choice_check_point(struct replay *r, struct fault *fault);
+[[nodiscard]] int choice_check_point(struct replay *r, struct fault *fault);
 
 /* Prints on stderr each history of the target's shard that has a base backup, with the time at
  * which the history ends. */
@@ -33,6 +34,6 @@ void choice_list_histories(const struct archive_target *target);
  * archive has a base backup of an earlier cluster, and the target names no history. The operator
  * may be restoring again because the first restore chose a wrong point, and the default history
  * would repeat that point unnoticed. */
-int choice_check_opened(struct replay *r, struct fault *fault);
+[[nodiscard]] int choice_check_opened(struct replay *r, struct fault *fault);
 
 #endif

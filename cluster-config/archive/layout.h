@@ -71,8 +71,10 @@ struct archive_listing {
     size_t n;
 };
 
-int archive_list_shards(const char *dir, struct archive_listing *out, struct fault *fault);
-int archive_list_histories(const char *shard_dir, struct archive_listing *out, struct fault *fault);
+[[nodiscard]] int archive_list_shards(const char *dir, struct archive_listing *out,
+                                      struct fault *fault);
+[[nodiscard]] int archive_list_histories(const char *shard_dir, struct archive_listing *out,
+                                         struct fault *fault);
 void archive_listing_release(struct archive_listing *listing);
 
 /* A shard's bases, oldest first. The caller frees `files` after any result. */
@@ -82,8 +84,8 @@ struct archive_bases {
 };
 
 /* `history` may be NULL, for all of them. */
-int archive_list_bases(const char *shard_dir, const char *history, struct archive_bases *out,
-                       struct fault *fault);
+[[nodiscard]] int archive_list_bases(const char *shard_dir, const char *history,
+                                     struct archive_bases *out, struct fault *fault);
 
 /* Return 0 to continue. */
 typedef int archive_visit_fn(void *context, const struct archive_file *segment,
@@ -95,16 +97,17 @@ typedef int archive_visit_fn(void *context, const struct archive_file *segment,
  *
  * Here and below, each bucket is fetched from `remote` before it is listed. `remote` is NULL if all
  * files are local. */
-int archive_each_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
-                         uint64_t after, archive_visit_fn *visit, void *context,
-                         struct fault *fault);
+[[nodiscard]] int archive_each_segment(struct archive_remote *remote, const char *shard_dir,
+                                       const char *history, uint64_t after, archive_visit_fn *visit,
+                                       void *context, struct fault *fault);
 
 /* Finds the history's newest segment, and counts the segments in that segment's bucket. If the
  * history has no segment, *n_in_bucket is 0 and *segment is unchanged. */
-int archive_last_segment(struct archive_remote *remote, const char *shard_dir, const char *history,
-                         struct archive_file *segment, size_t *n_in_bucket, struct fault *fault);
+[[nodiscard]] int archive_last_segment(struct archive_remote *remote, const char *shard_dir,
+                                       const char *history, struct archive_file *segment,
+                                       size_t *n_in_bucket, struct fault *fault);
 
 /* Removes a directory and everything in it. */
-int archive_remove_tree(const char *path, struct fault *fault);
+[[nodiscard]] int archive_remove_tree(const char *path, struct fault *fault);
 
 #endif

@@ -35,17 +35,19 @@ struct packed_watch {
 };
 
 /* Writes the encoded content to `out`, without syncing it. `watch` may be NULL. */
-int packed_write(struct packed_content from, const struct packed_watch *watch,
-                 const struct packed_recipients *recipients, int out, struct fault *fault);
+[[nodiscard]] int packed_write(struct packed_content from, const struct packed_watch *watch,
+                               const struct packed_recipients *recipients, int out,
+                               struct fault *fault);
 
 /* Decodes the file at `path`, and appends its content to `to`. `identity` is the path of age's
  * private keys, or NULL for a file that is not encrypted. After a failure, `to` may hold a part of
  * the content. */
-int packed_read(const char *path, const char *identity, struct packed_content to,
-                struct fault *fault);
+[[nodiscard]] int packed_read(const char *path, const char *identity, struct packed_content to,
+                              struct fault *fault);
 
 /* Like packed_read, but shows the progress on `meter`. */
-int packed_read_watched(const char *path, const char *identity, struct packed_content to,
-                        struct stage_meter *meter, struct fault *fault);
+[[nodiscard]] int packed_read_watched(const char *path, const char *identity,
+                                      struct packed_content to, struct stage_meter *meter,
+                                      struct fault *fault);
 
 #endif

@@ -33,8 +33,8 @@ json_t *plan_to_json(const struct plan *plan);
 
 /* Parses a plan's JSON. The time in the file is only for people, so each seal's clock_ms stays
  * zero. */
-int plan_parse(struct slice text, struct plan *plan, struct fault *fault);
-int plan_read(const char *path, struct plan *plan, struct fault *fault);
+[[nodiscard]] int plan_parse(struct slice text, struct plan *plan, struct fault *fault);
+[[nodiscard]] int plan_read(const char *path, struct plan *plan, struct fault *fault);
 
 /* Returns the point of the cluster whose configured id, without a generation, is `cluster_id`.
  * Returns NULL if the plan has no such point. */

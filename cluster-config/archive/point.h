@@ -17,12 +17,13 @@ struct point {
 
 /* The two ways to fill in a point. Each borrows its `file` or `target` until point_close. Call
  * point_close after any result. */
-int point_find_backup(struct point *p, const char *file, struct fault *fault);
-int point_open_archive(struct point *p, const struct archive_target *target, struct fault *fault);
+[[nodiscard]] int point_find_backup(struct point *p, const char *file, struct fault *fault);
+[[nodiscard]] int point_open_archive(struct point *p, const struct archive_target *target,
+                                     struct fault *fault);
 
 /* Opens the machine of a backup, of which point_find_backup has read only the seal. Neither
  * function checks the backup's digest. */
-int point_open_backup(struct point *p, struct fault *fault);
+[[nodiscard]] int point_open_backup(struct point *p, struct fault *fault);
 
 /* Returns the digest of the backup or, for a point of an archive, of the base backup from which the
  * point was replayed. The result borrows from *p. */

@@ -33,8 +33,8 @@ struct archive_remote {
 
 /* Lists the remote `name`, and creates the placeholders in `dir`. Files that `dir` already has are
  * kept. */
-int archive_remote_open(struct archive_remote *remote, const char *name, const char *dir,
-                        struct fault *fault);
+[[nodiscard]] int archive_remote_open(struct archive_remote *remote, const char *name,
+                                      const char *dir, struct fault *fault);
 
 /* If `dir` is an earlier partial download, sets up *storage to detect its placeholders without
  * fetching anything, and returns `storage`. Otherwise returns NULL. */
@@ -42,6 +42,7 @@ struct archive_remote *archive_remote_of_download(struct archive_remote *storage
 
 /* Brings the base backup or bucket at `path`, which lies below remote->dir, up to date. Does
  * nothing if `remote` is NULL. */
-int archive_remote_fetch(struct archive_remote *remote, const char *path, struct fault *fault);
+[[nodiscard]] int archive_remote_fetch(struct archive_remote *remote, const char *path,
+                                       struct fault *fault);
 
 #endif

@@ -21,8 +21,8 @@ struct segment_reader {
 
 /* Checks that `data` is a whole segment, with the history and the entries that the file's name
  * gives. Returns 0 with a reader that borrows `data`, or -1 with the fault. */
-int segment_open(struct segment_reader *reader, struct slice data, const struct archive_file *file,
-                 struct fault *fault);
+[[nodiscard]] int segment_open(struct segment_reader *reader, struct slice data,
+                               const struct archive_file *file, struct fault *fault);
 
 /* Reads the next log entry, which borrows from the segment's data. Returns false at the end. */
 bool segment_next(struct segment_reader *reader, struct log_page_entry *entry);

@@ -35,7 +35,7 @@ bool archive_is_directory(const char *path);
 /* Fills in *target from the options. Returns 0, or -1 with a usage error. If the options name no
  * shard, `dir` must have exactly one. The target borrows `dir` and the options' strings. It can
  * point into itself, so a copy is valid only as long as the original. */
-int archive_target_read(struct archive_target *target, const char *dir,
-                        const struct archive_options *options, struct fault *fault);
+[[nodiscard]] int archive_target_read(struct archive_target *target, const char *dir,
+                                      const struct archive_options *options, struct fault *fault);
 
 #endif

@@ -107,9 +107,9 @@ archiver_step_fn archiver_upload_step;
 /* --- files.c --- */
 
 /* Writes a base or segment, and sets file->encrypted. `watch` may be NULL. */
-int archiver_store(const struct archiver *a, struct archive_file *file,
-                   struct packed_content content, const struct packed_watch *watch,
-                   struct fault *fault);
+[[nodiscard]] int archiver_store(const struct archiver *a, struct archive_file *file,
+                                 struct packed_content content, const struct packed_watch *watch,
+                                 struct fault *fault);
 
 /* Frees the room of a base that a killed archiver was packing. Only the base job calls this. */
 void archiver_drop_unfinished_base(const struct archiver *a);
@@ -124,8 +124,8 @@ uint64_t archiver_file_bytes(const struct archiver *a, const struct archive_file
  * missing or malformed. The caller owns the result. */
 json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name);
 /* Replaces a note atomically. Takes ownership of `note`. */
-int archiver_note_write(const struct archiver *a, const char *history, const char *name,
-                        json_t *note, struct fault *fault);
+[[nodiscard]] int archiver_note_write(const struct archiver *a, const char *history,
+                                      const char *name, json_t *note, struct fault *fault);
 
 /* --- room.c --- */
 
@@ -133,8 +133,8 @@ int archiver_note_write(const struct archiver *a, const char *history, const cha
 enum { ARCHIVER_LOOK_BYTES = 256 << 10 };
 
 /* Fails unless `bytes` of a base, or of a segment, fit on the disk beside the reserve. */
-int archiver_check_room(const struct archiver *a, uint64_t bytes, bool for_base,
-                        struct fault *fault);
+[[nodiscard]] int archiver_check_room(const struct archiver *a, uint64_t bytes, bool for_base,
+                                      struct fault *fault);
 
 /* Records the size of the shard's uncompressed backup. Only the base job calls this. */
 void archiver_expect_backup(struct archiver *a, uint64_t bytes);
@@ -152,8 +152,8 @@ bool archiver_source_read(const struct archiver *a, const char *history,
 
 /* Reads the source of the newest history. If there is no history, or the newest is another
  * archiver's, source->history is left empty. */
-int archiver_source_current(const struct archiver *a, struct archive_source *source,
-                            struct fault *fault);
+[[nodiscard]] int archiver_source_current(const struct archiver *a, struct archive_source *source,
+                                          struct fault *fault);
 
 /* Returns 0 if the endpoint's cluster has the source's audit event, 1 if the cluster certainly
  * lacks that event, or -1 with the fault. `flags` is a set of these: */
@@ -161,8 +161,9 @@ enum {
     SOURCE_ADVANCE = 1,  /* move the source's event on to a newer event, and save the source */
     SOURCE_CATCH_UP = 2, /* always read linearizably, as without --follow */
 };
-int archiver_source_check(struct archiver *a, unsigned endpoint, struct archive_source *source,
-                          unsigned flags, struct fault *fault);
+[[nodiscard]] int archiver_source_check(struct archiver *a, unsigned endpoint,
+                                        struct archive_source *source, unsigned flags,
+                                        struct fault *fault);
 
 /* Hashes the recipients and the upload command, and returns `out`. A change of this hash starts a
  * new history. Otherwise a history's segments could lie on another remote than its base backup, or
@@ -175,14 +176,15 @@ bool archiver_has_present_settings(const struct archiver *a, const char *history
 /* Starts a history of the endpoint's cluster, whose log begins after the index `after`. On entry
  * *source is the previous history's source, or zeroed; on success it is the new source. Fails with
  * a->fatal if the two clusters differ in their first audit event, and so are unrelated. */
-int archiver_source_begin(struct archiver *a, unsigned endpoint, const char *cluster_id,
-                          uint64_t after, struct archive_source *source, struct fault *fault);
+[[nodiscard]] int archiver_source_begin(struct archiver *a, unsigned endpoint,
+                                        const char *cluster_id, uint64_t after,
+                                        struct archive_source *source, struct fault *fault);
 
 /* Sends a GET to one endpoint, and returns the HTTP status or -1. The fault is set unless the
  * status is 200. After a 200, the caller owns *body. If `body` is NULL, read the response with
  * ctl_http_answer. */
-int archiver_get(struct archiver *a, unsigned endpoint, const char *path, json_t **body,
-                 struct fault *fault);
+[[nodiscard]] int archiver_get(struct archiver *a, unsigned endpoint, const char *path,
+                               json_t **body, struct fault *fault);
 
 /* --- destination.c --- */
 
@@ -207,7 +209,8 @@ bool archiver_storage_changed(const struct archiver *a, const char *history);
 void archiver_open_rclone_config(struct archive_settings *s);
 
 /* Renews that copy if the operator's file has changed. Any job. */
-int archiver_renew_rclone_config(const struct archive_settings *s, struct fault *fault);
+[[nodiscard]] int archiver_renew_rclone_config(const struct archive_settings *s,
+                                               struct fault *fault);
 
 /* --- upload.c --- */
 
@@ -221,8 +224,8 @@ uint64_t archiver_uploaded(const struct archiver *a, const char *history, bool b
 uint64_t archiver_hole(const struct archiver *a, const char *history);
 
 /* Raises archiver_hole to `index`. Only the base job calls this. */
-int archiver_note_loss(const struct archiver *a, const char *history, uint64_t index,
-                       struct fault *fault);
+[[nodiscard]] int archiver_note_loss(const struct archiver *a, const char *history, uint64_t index,
+                                     struct fault *fault);
 
 /* The time limit for uploading a base, or many segments. */
 unsigned archiver_long_upload_s(uint64_t bytes);
@@ -237,14 +240,17 @@ uint64_t archiver_protected(const struct archiver *a, const char *history);
 
 /* Runs the upload command for one file, and records nothing. Refuses an empty file. Skips a file
  * that was written without a recipient, before the uploads were set up. */
-int archiver_send(const struct archiver *a, const struct archive_file *file, struct fault *fault);
+[[nodiscard]] int archiver_send(const struct archiver *a, const struct archive_file *file,
+                                struct fault *fault);
 
 /* Sends a file. On success, advances the index that archiver_uploaded returns. */
-int archiver_upload(const struct archiver *a, const struct archive_file *file, struct fault *fault);
+[[nodiscard]] int archiver_upload(const struct archiver *a, const struct archive_file *file,
+                                  struct fault *fault);
 
 /* Looks for a gap in the directory's log after `base`, at most hourly, and raises archiver_hole.
  * Only the base job calls this. */
-int archiver_find_gap(struct archiver *a, const struct archive_file *base, struct fault *fault);
+[[nodiscard]] int archiver_find_gap(struct archiver *a, const struct archive_file *base,
+                                    struct fault *fault);
 
 /* --- repair.c; only the base job calls these, and only with settings->remote --- */
 
@@ -283,7 +289,8 @@ void archiver_check_latest(struct archiver *a);
 /* Removes the files that no point of the last keep_s needs. While the disk is crowded, also removes
  * the oldest files, each once the remote has it. A segment is removed only after its upload.
  * `bases` are all of the shard's bases, which the caller must have uploaded. */
-int archiver_retain(struct archiver *a, const struct archive_bases *bases, struct fault *fault);
+[[nodiscard]] int archiver_retain(struct archiver *a, const struct archive_bases *bases,
+                                  struct fault *fault);
 
 /* If there are histories that never make room, because they began with other settings, appends a
  * sentence that names them to the fault's text. */

@@ -44,7 +44,7 @@ struct export_feed {
 };
 
 /* Sets the range from --month, --from, --to, --tz, --shard and --follow. */
-int export_feed_open(struct export_feed *feed, struct ctl *ctl);
+[[nodiscard]] int export_feed_open(struct export_feed *feed, struct ctl *ctl);
 
 /* Replaces *page with the next verified entries of one ledger, which are the first page->n of the
  * page's list, and advances that ledger's position. The caller releases the last page. At the end

@@ -22,7 +22,7 @@
 
 /* Prints the facts. With an operator's `key`, a running node is asked too. Returns 0, or -1 with
  * the fault. */
-int host_facts(const char *config, const char *key, struct fault *fault);
+[[nodiscard]] int host_facts(const char *config, const char *key, struct fault *fault);
 
 /* Runs one step. `words` is NAME RUN SECONDS ARGUMENT..., and ends with NULL. A program that the
  * step starts is killed after SECONDS without progress. Returns 0, or -1 with the fault.
@@ -30,6 +30,6 @@ int host_facts(const char *config, const char *key, struct fault *fault);
  * Three steps print the facts, and read an operator's key from their input: `peek` belongs to no
  * run, `claim` gives the host to RUN, and `look` is an ordinary step of RUN. Their ARGUMENT, if
  * any, is the end of a log that the run has already seen replayed (replay.h). */
-int host_step(const char *config, char *const *words, struct fault *fault);
+[[nodiscard]] int host_step(const char *config, char *const *words, struct fault *fault);
 
 #endif

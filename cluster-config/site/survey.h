@@ -24,6 +24,6 @@ struct survey {
 /* Fills in the groups and `unknown_host`, and clears the rest. A member's host that is not among
  * the remotes yet is added, as unasked. Returns 0, or -1 with the fault if two named hosts have the
  * same node, if a member's address has no usable host, or if the facts exceed a limit. */
-int survey_read(struct survey *survey, struct remotes *remotes, struct fault *fault);
+[[nodiscard]] int survey_read(struct survey *survey, struct remotes *remotes, struct fault *fault);
 
 #endif

@@ -7,6 +7,6 @@
 
 /* Returns 0 if the configuration and the data are those of a node of florin-dev, and otherwise -1
  * with the fault. It appends nothing to the log. */
-int dev_node_check(const struct florin_config *config, struct fault *fault);
+[[nodiscard]] int dev_node_check(const struct florin_config *config, struct fault *fault);
 
 #endif

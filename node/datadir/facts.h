@@ -39,6 +39,7 @@ void node_print_facts(const struct florin_config *config, const struct facts_opt
 
 /* `florind --log-files`: prints a line for each file in `raft` that `recover --tail` needs to
  * continue a log after entry `index`. The node must be stopped. Returns 0, or -1 with the fault. */
-int node_print_log_files(const struct florin_config *config, uint64_t index, struct fault *fault);
+[[nodiscard]] int node_print_log_files(const struct florin_config *config, uint64_t index,
+                                       struct fault *fault);
 
 #endif

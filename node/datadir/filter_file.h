@@ -17,7 +17,8 @@ bool filter_file_read(void *data_dir, uint64_t offset, void *data, size_t len);
 
 /* Replaces the file atomically, and yields to bets while it writes. Returns 1 when the file is in
  * place, 0 if *stop became true, or -1 with the fault. */
-int filter_file_save(const char *data_dir, struct machine *m, const struct pressure *pressure,
-                     const atomic_bool *stop, struct fault *fault);
+[[nodiscard]] int filter_file_save(const char *data_dir, struct machine *m,
+                                   const struct pressure *pressure, const atomic_bool *stop,
+                                   struct fault *fault);
 
 #endif

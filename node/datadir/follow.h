@@ -20,10 +20,11 @@
 
 /* Makes the lead's new log on `own` and the lead log on `shared`. Both must be empty. `seed` is
  * what `s` would begin with if it recovered alone; o->others become its fellow voters. */
-int follow_lead(struct survivor *s, const struct recover_options *o, struct seed seed,
-                struct disk *own, struct disk *shared, struct fault *fault);
+[[nodiscard]] int follow_lead(struct survivor *s, const struct recover_options *o, struct seed seed,
+                              struct disk *own, struct disk *shared, struct fault *fault);
 
 /* Makes a follower's new log on the empty `own`. After a failure, that log must not be used. */
-int follow_join(struct survivor *s, struct disk *own, struct disk *shared, struct fault *fault);
+[[nodiscard]] int follow_join(struct survivor *s, struct disk *own, struct disk *shared,
+                              struct fault *fault);
 
 #endif

@@ -10,7 +10,7 @@
  * money command, of that command. `log_disk` is the node's log directory, which the caller has
  * locked. *last_ms is 0 if the node has no transaction. Returns 0, or -1 with the fault if
  * damage hides the answer. Forks, so call it before any other thread runs. */
-int last_transaction_ms(const struct florin_config *config, struct disk *log_disk,
-                        uint64_t *last_ms, struct fault *fault);
+[[nodiscard]] int last_transaction_ms(const struct florin_config *config, struct disk *log_disk,
+                                      uint64_t *last_ms, struct fault *fault);
 
 #endif

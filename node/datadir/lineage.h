@@ -21,17 +21,17 @@ struct lineage {
 };
 
 /* Replaces the file `generation` atomically and durably. */
-int lineage_write(struct disk *disk, struct lineage lineage, struct fault *fault);
+[[nodiscard]] int lineage_write(struct disk *disk, struct lineage lineage, struct fault *fault);
 
 /* Without the files, the generation is 0. */
-int lineage_read(struct disk *disk, struct lineage *lineage, struct fault *fault);
+[[nodiscard]] int lineage_read(struct disk *disk, struct lineage *lineage, struct fault *fault);
 
 /* Sets `committed`, durably, once the state has applied the generation's first entry. That entry
  * writes the cluster's name, with its generation, into the state. Pass the name that the state has
  * now as `owner` (the field `cluster` of struct reopening). After a failure, `committed` is set
  * only in memory. */
-int lineage_observe(struct disk *disk, struct lineage *lineage, const char *owner,
-                    struct fault *fault);
+[[nodiscard]] int lineage_observe(struct disk *disk, struct lineage *lineage, const char *owner,
+                                  struct fault *fault);
 
 static inline uint64_t lineage_latest(struct lineage lineage)
 {

@@ -8,6 +8,6 @@
 
 /* Returns -1 with the fault if a majority of the survivor's voters accepts connections at their
  * peer addresses, and 0 otherwise. It waits at most a second, apart from looking up names. */
-int old_voters_check_stopped(const struct survivor *s, struct fault *fault);
+[[nodiscard]] int old_voters_check_stopped(const struct survivor *s, struct fault *fault);
 
 #endif

@@ -8,6 +8,6 @@
 /* Returns 0 if a node with this state would now accept the credential in the file `path` as an
  * operator's key. Otherwise returns -1, and the fault has the cause and the remedy. The address
  * from which the key will be used is not known here, so `ip_allow` is not checked. */
-int operator_key_check(struct machine *m, const char *path, struct fault *fault);
+[[nodiscard]] int operator_key_check(struct machine *m, const char *path, struct fault *fault);
 
 #endif

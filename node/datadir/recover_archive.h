@@ -18,7 +18,7 @@
  * Returns 0, or -1 with the fault. It also fails if the archive has later entries that do not
  * continue the log, or is of a later generation or of another cluster. A tail that does not
  * continue the log is only reported. */
-int recover_append(struct survivor *s, const struct recover_options *o, const char *folder,
-                   struct disk *copy, struct fault *fault);
+[[nodiscard]] int recover_append(struct survivor *s, const struct recover_options *o,
+                                 const char *folder, struct disk *copy, struct fault *fault);
 
 #endif

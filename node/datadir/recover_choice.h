@@ -21,7 +21,7 @@ void choice_print_survivor(const struct survivor *s);
 void choice_print(const struct survivor *s, const struct recover_options *o);
 
 /* Returns 0 if a recovery may continue the hash chain of `s`, or -1 with the fault. */
-int choice_check_chain(const struct survivor *s, const struct recover_options *o,
-                       struct fault *fault);
+[[nodiscard]] int choice_check_chain(const struct survivor *s, const struct recover_options *o,
+                                     struct fault *fault);
 
 #endif

@@ -17,6 +17,6 @@
 bool recovery_is_pending(const struct survivor *s);
 
 /* Puts the kept log back in one rename, and removes before-recovery. 0, or -1 with the fault. */
-int recovery_undo(const struct survivor *s, struct fault *fault);
+[[nodiscard]] int recovery_undo(const struct survivor *s, struct fault *fault);
 
 #endif

@@ -7,7 +7,8 @@
 #include "node/datadir/restore.h"
 
 /* Returns 0, or -1 with the fault. Prints the point on stdout. */
-int node_restore_archive(const struct archive_target *target, const struct florin_config *configs,
-                         size_t n, const struct restore_options *options, struct fault *fault);
+[[nodiscard]] int node_restore_archive(const struct archive_target *target,
+                                       const struct florin_config *configs, size_t n,
+                                       const struct restore_options *options, struct fault *fault);
 
 #endif

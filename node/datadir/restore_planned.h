@@ -27,7 +27,7 @@ struct planned_restore {
 };
 
 /* Returns 0, or -1 with the fault. Says on stdout what it does. */
-int node_restore_planned(const struct planned_restore *given, const struct florin_config *config,
-                         struct fault *fault);
+[[nodiscard]] int node_restore_planned(const struct planned_restore *given,
+                                       const struct florin_config *config, struct fault *fault);
 
 #endif

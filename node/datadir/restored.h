@@ -10,9 +10,10 @@
 #include "statemachine/types/reopening/restoration.h"
 
 /* Replaces the file atomically and durably. */
-int restored_write(struct disk *disk, const struct restoration *r, struct fault *fault);
+[[nodiscard]] int restored_write(struct disk *disk, const struct restoration *r,
+                                 struct fault *fault);
 
 /* Without the file, *r is all zero. */
-int restored_read(struct disk *disk, struct restoration *r, struct fault *fault);
+[[nodiscard]] int restored_read(struct disk *disk, struct restoration *r, struct fault *fault);
 
 #endif

@@ -25,7 +25,7 @@ struct skips {
 };
 
 /* Adds "INDEX:POSITION". */
-int skips_add(struct skips *skips, const char *text, struct fault *fault);
+[[nodiscard]] int skips_add(struct skips *skips, const char *text, struct fault *fault);
 
 bool skips_any(const struct skips *skips);
 bool skips_has(const struct skips *skips, const struct log_position *at);
@@ -36,7 +36,7 @@ void skip_describe(const struct log_position *at, char note[NOTE_MAX + 1]);
 
 /* Rewrites an entry without its skipped commands and overruled head. `data` holds the entry's
  * payload, before and after the call. `skips` may be NULL. */
-int skips_replace(const struct skips *skips, struct log_entry *entry, struct bytes *data,
-                  struct fault *fault);
+[[nodiscard]] int skips_replace(const struct skips *skips, struct log_entry *entry,
+                                struct bytes *data, struct fault *fault);
 
 #endif

@@ -38,29 +38,30 @@ struct survivor {
 /* Opens the log and the state, and verifies the state. With `verify_later`, the state is not
  * verified, and the log is opened only from its snapshot on. `log_folder` is within the data
  * directory. After a failure there is nothing to close. */
-int survivor_open(struct survivor *s, const struct florin_config *config, const char *log_folder,
-                  bool verify_later, struct fault *fault);
+[[nodiscard]] int survivor_open(struct survivor *s, const struct florin_config *config,
+                                const char *log_folder, bool verify_later, struct fault *fault);
 void survivor_close(struct survivor *s);
 
 /* Replays the log after the state, and fills s->tried. */
-int survivor_try(struct survivor *s, struct fault *fault);
+[[nodiscard]] int survivor_try(struct survivor *s, struct fault *fault);
 
 /* Reopens the log so that it reaches back to an entry whose index is at most `index` and whose term
  * is at most `term`, or else opens the whole log. Damage in that part is a failure. Call this
  * before survivor_adopt_log. */
-int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term, struct fault *fault);
+[[nodiscard]] int survivor_reach_back(struct survivor *s, uint64_t index, uint64_t term,
+                                      struct fault *fault);
 
 /* Opens only the log, from its snapshot on, and finds its end and its members. Close it with
  * survivor_close. */
-int survivor_open_log(struct survivor *s, const struct florin_config *config,
-                      const char *log_folder, struct fault *fault);
+[[nodiscard]] int survivor_open_log(struct survivor *s, const struct florin_config *config,
+                                    const char *log_folder, struct fault *fault);
 
 /* For a log and a machine that are open already: the rest of survivor_open, and survivor_try. */
-int survivor_examine(struct survivor *s, struct fault *fault);
+[[nodiscard]] int survivor_examine(struct survivor *s, struct fault *fault);
 
 /* Closes s->log, takes over `log` in its place, and runs the trial again. `log` must have the same
  * entries as far as the state has applied them. */
-int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault);
+[[nodiscard]] int survivor_adopt_log(struct survivor *s, struct log *log, struct fault *fault);
 
 /* False, and `address` is untouched, if neither the log nor the config names that member. */
 bool survivor_address_of(const struct survivor *s, uint64_t id, char address[MEMBER_ADDRESS_MAX]);

@@ -29,13 +29,13 @@ struct trial_findings {
 
 /* A log that does not apply is a finding, and not a failure. Damage that the replay finds in the
  * store is a failure. */
-int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
-                  struct trial_findings *found, struct fault *fault);
+[[nodiscard]] int trial_examine(struct machine *machine, struct log *log, uint64_t last_index,
+                                struct trial_findings *found, struct fault *fault);
 
 /* Proves that the skipped commands are exactly those that stop this node, and prints each. Any
  * other command may have been acknowledged, and so must not be skipped. Does nothing if no command
  * is skipped. */
-int trial_prove_skips(const struct skips *skips, struct machine *machine, struct log *log,
-                      uint64_t last_index, struct fault *fault);
+[[nodiscard]] int trial_prove_skips(const struct skips *skips, struct machine *machine,
+                                    struct log *log, uint64_t last_index, struct fault *fault);
 
 #endif

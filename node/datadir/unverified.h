@@ -11,10 +11,11 @@
 #include "statemachine/base/report.h"
 
 /* Both replace an earlier mark. The directory must exist. */
-int unverified_mark(const char *data_dir, struct fault *fault);
-int unverified_mark_failed(const char *data_dir, const char *cause, struct fault *fault);
+[[nodiscard]] int unverified_mark(const char *data_dir, struct fault *fault);
+[[nodiscard]] int unverified_mark_failed(const char *data_dir, const char *cause,
+                                         struct fault *fault);
 
-int unverified_clear(const char *data_dir, struct fault *fault);
+[[nodiscard]] int unverified_clear(const char *data_dir, struct fault *fault);
 
 /* Whether there is a mark. A mark that cannot be read counts too. `cause` is empty unless the
  * verification has failed. */
@@ -23,7 +24,7 @@ bool unverified_read(const char *data_dir, struct fault *cause);
 /* A snapshot carries the mark behind the store's last page, where every release ignores it. The
  * sender appends it to the copy in `fd`, on any thread. The receiver looks for it before it opens
  * the copy in `folder`, and marks its own directory once it accepts the copy. */
-int unverified_send(const char *data_dir, int fd, struct fault *fault);
-int unverified_receive(const char *folder, bool *marked, struct fault *fault);
+[[nodiscard]] int unverified_send(const char *data_dir, int fd, struct fault *fault);
+[[nodiscard]] int unverified_receive(const char *folder, bool *marked, struct fault *fault);
 
 #endif

@@ -24,10 +24,11 @@ enum {
 
 /* Before any other thread: checks that the smallest node fits, and starts libuv's thread pool.
  * `request` must stay valid until the loop has run. */
-int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault);
+[[nodiscard]] int threads_prepare(uv_loop_t *loop, uv_work_t *request, struct fault *fault);
 
 /* Just before the HTTP server starts: checks that *http_threads workers fit beside the threads that
  * start later. Replaces 0 (auto) with a number that fits, and logs it if the host reduced it. */
-int threads_fit_http(uint32_t *http_threads, struct reporter *reporter, struct fault *fault);
+[[nodiscard]] int threads_fit_http(uint32_t *http_threads, struct reporter *reporter,
+                                   struct fault *fault);
 
 #endif

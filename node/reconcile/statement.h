@@ -60,17 +60,17 @@ struct statement {
 
 /* Reads the options and finds the header. 0 or -1. Close the statement in either case. `causes` is
  * as in struct csv_options. */
-int statement_open(struct statement *s, const struct reconcile_request *request,
-                   struct csv_causes *causes, struct fault *fault);
+[[nodiscard]] int statement_open(struct statement *s, const struct reconcile_request *request,
+                                 struct csv_causes *causes, struct fault *fault);
 void statement_close(struct statement *s);
 
 /* Finds the column of each field, and maps as many as it can even after an error. Returns 0, or -1
  * if the rows cannot be read with these columns and that cause is not deferred. */
-int statement_map(struct statement *s, struct fault *fault);
+[[nodiscard]] int statement_map(struct statement *s, struct fault *fault);
 
 /* Reads the next row. Returns 1 and an item whose amount has the sign that the file gives it, 0 at
  * the end, or -1. An ITEM_SKIP has a currency and an amount only if the row's are readable. */
-int statement_next(struct statement *s, struct item *item, struct fault *fault);
+[[nodiscard]] int statement_next(struct statement *s, struct item *item, struct fault *fault);
 
 /* Makes an item's amount positive towards the player. Call it only after all rows have been read.
  * Statements differ in which types they write as negative, so the sign that most rows of a type
@@ -103,7 +103,7 @@ bool statement_peek_amounts(struct statement *s, struct amounts *out);
 
 /* other_rows.c. Returns 1 and sets skipped_as if the current row is a total, a count or a note, 0
  * if it must be read, or -1. */
-int statement_skip_other_row(struct statement *s, struct fault *fault);
+[[nodiscard]] int statement_skip_other_row(struct statement *s, struct fault *fault);
 /* As csv_options.is_preamble. */
 bool statement_is_preamble(const struct csv_row *header, const struct csv_row *row);
 
@@ -117,7 +117,7 @@ void statement_describe_unread(const struct statement *s, struct bytes *note);
 void statement_write_unread(const struct statement *s, struct writer *w);
 
 /* times.c. Sets the item's time from the current row. 0 or -1. */
-int statement_read_time(struct statement *s, struct item *item, struct fault *fault);
+[[nodiscard]] int statement_read_time(struct statement *s, struct item *item, struct fault *fault);
 
 /* True if times in a column named `created` were read as UTC for want of a zone. The user may have
  * chosen another zone when exporting that column. */

@@ -12,7 +12,7 @@
 /* Indexes some actions after the database's position, up to number `last`, and advances the
  * position. An action that does not continue the hash chain invalidates the database.
  * Returns 1, 0 if the node cannot supply them now, or -1. */
-int player_indexer_add(struct database *db, struct feed_source *source, uint64_t last,
-                       struct fault *fault);
+[[nodiscard]] int player_indexer_add(struct database *db, struct feed_source *source, uint64_t last,
+                                     struct fault *fault);
 
 #endif

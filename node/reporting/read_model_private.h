@@ -40,7 +40,8 @@ void *follower_run(void *model);
 
 /* download.c. Saves another member's database in `directory`, without checking it. Returns 1, 0 if
  * no member has a copy to give, or -1. */
-int read_model_download(struct read_model *model, const char *directory, struct fault *fault);
+[[nodiscard]] int read_model_download(struct read_model *model, const char *directory,
+                                      struct fault *fault);
 
 /* With the lock held: waits for a change. False once the deadline (time_steady_us) has passed. */
 static inline bool read_model_wait(struct read_model *model, uint64_t deadline_us)

@@ -16,8 +16,8 @@ static inline bool rows_hold_is_kept(const struct feed_entry *entry)
 /* expired.c: takes the `holds` of expired_hold_scan, and sets the amount of each hold that was kept
  * to zero. Holds up to the position's expired_ms need no check. Returns 0, or -1 if the ledger
  * cannot be read. */
-int expired_holds_check(struct database *db, struct feed_source *source, struct bytes *holds,
-                        struct fault *fault);
+[[nodiscard]] int expired_holds_check(struct database *db, struct feed_source *source,
+                                      struct bytes *holds, struct fault *fault);
 /* expired.c, for the writer: books the holds that have expired by the time of the last entry, and
  * moves the position's expired_ms there. Does nothing if the ledger cannot be read. */
 void expired_holds_book(struct database *db, struct feed_source *source);
@@ -25,25 +25,25 @@ void expired_holds_book(struct database *db, struct feed_source *source);
 /* Adds the rows of any report except REPORT_EXCEPTIONS and those of rows_players.h. For a
  * statement, it adds only the opening and closing rows. Returns 0, or -1 if the ledger cannot be
  * read. */
-int rows_of_totals(struct database *db, struct feed_source *source,
-                   const struct report_query *query, struct report_table *table,
-                   struct fault *fault);
+[[nodiscard]] int rows_of_totals(struct database *db, struct feed_source *source,
+                                 const struct report_query *query, struct report_table *table,
+                                 struct fault *fault);
 
 /* Adds the opening and closing rows of a statement whose period is cut off at `end_ms`, which must
  * be the end of a bucket within that period. Only the figures of these rows differ from the whole
  * period's, and not their times. Returns as rows_of_totals does. */
-int rows_of_statement_until(struct database *db, struct feed_source *source,
-                            const struct report_query *query, int64_t end_ms,
-                            struct report_table *table, struct fault *fault);
+[[nodiscard]] int rows_of_statement_until(struct database *db, struct feed_source *source,
+                                          const struct report_query *query, int64_t end_ms,
+                                          struct report_table *table, struct fault *fault);
 
 /* Adds the rows of REPORT_EXCEPTIONS. Returns as rows_of_totals does. */
-int rows_of_exceptions(struct database *db, struct feed_source *source,
-                       const struct report_query *query, struct report_table *table,
-                       struct fault *fault);
+[[nodiscard]] int rows_of_exceptions(struct database *db, struct feed_source *source,
+                                     const struct report_query *query, struct report_table *table,
+                                     struct fault *fault);
 
 /* Adds all rows of a statement. Returns as rows_of_totals does. */
-int rows_of_statement(struct database *db, struct feed_source *source,
-                      const struct report_query *query, struct report_table *table,
-                      struct fault *fault);
+[[nodiscard]] int rows_of_statement(struct database *db, struct feed_source *source,
+                                    const struct report_query *query, struct report_table *table,
+                                    struct fault *fault);
 
 #endif

@@ -22,7 +22,7 @@ struct node;
 
 /* Reads the generation from the log's directory, and sets n->cluster_name from it. Returns 0, or -1
  * with the fault. */
-int succession_open(struct node *n, struct fault *fault);
+[[nodiscard]] int succession_open(struct node *n, struct fault *fault);
 
 /* Returns the generation that the node shows in peer handshakes. A drill copy shows a value that no
  * real generation has. */

@@ -30,8 +30,8 @@ struct disk_watch {
     struct errand warning, last_words;
 };
 
-int disk_watch_start(struct disk_watch *watch, const struct disk_watch_options *options,
-                     struct fault *fault);
+[[nodiscard]] int disk_watch_start(struct disk_watch *watch,
+                                   const struct disk_watch_options *options, struct fault *fault);
 void disk_watch_stop(struct disk_watch *watch);
 
 #endif

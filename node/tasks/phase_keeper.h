@@ -21,8 +21,9 @@ struct phase_keeper {
 };
 
 /* Reads the file, and logs the restore. Borrows all arguments. 0, or -1 with the fault. */
-int phase_keeper_open(struct phase_keeper *keeper, const char *cluster_id, struct disk *disk,
-                      struct reporter *reporter, struct fault *fault);
+[[nodiscard]] int phase_keeper_open(struct phase_keeper *keeper, const char *cluster_id,
+                                    struct disk *disk, struct reporter *reporter,
+                                    struct fault *fault);
 
 /* Loop thread, at startup and after each pump. */
 void phase_keeper_observe(struct phase_keeper *keeper, const struct machine *machine);

@@ -6,7 +6,7 @@
 #include "statemachine/base/report.h"
 
 /* As mkdir -p, with the mode 700. Returns 0, or -1 with a fault that names the path. */
-int folder_make(const char *path, struct fault *fault);
+[[nodiscard]] int folder_make(const char *path, struct fault *fault);
 
 /* directory_sync_parent syncs the directory that contains `path`. Each returns 0, or -1 with errno
  * set. */

@@ -25,7 +25,7 @@ struct bulk_table {
 
 /* Borrows the file and the form. Returns 0, or -1 with the fault. Close b->table in either case.
  * With options.causes, the caller must refuse the file if that list is not empty. */
-int bulk_table_open(struct bulk_table *b, FILE *file, const struct bulk_form *form,
-                    struct csv_options options, struct fault *fault);
+[[nodiscard]] int bulk_table_open(struct bulk_table *b, FILE *file, const struct bulk_form *form,
+                                  struct csv_options options, struct fault *fault);
 
 #endif

@@ -25,7 +25,7 @@ struct interval {
 
 /* Takes the forms of csv/date.h that do not depend on the order of day and month.
  * Returns 0 with an interval that is not empty, or -1 with a NULL zone. */
-int period_read(struct period_texts texts, enum period_times times, struct interval *out,
-                struct fault *fault);
+[[nodiscard]] int period_read(struct period_texts texts, enum period_times times,
+                              struct interval *out, struct fault *fault);
 
 #endif

@@ -20,9 +20,9 @@ FILE *scratch_open(struct fault *fault);
 /* Adds `bytes` to *used, the caller's running total. The ledger may share the disk, so after every
  * 16 MiB this checks the free space. It returns -1 if that total could not double and still leave
  * 2 GiB free. */
-int scratch_account(uint64_t *used, size_t bytes, struct fault *fault);
+[[nodiscard]] int scratch_account(uint64_t *used, size_t bytes, struct fault *fault);
 
 /* scratch_account, then fwrite. 0 or -1. */
-int scratch_write(FILE *file, uint64_t *used, struct slice data, struct fault *fault);
+[[nodiscard]] int scratch_write(FILE *file, uint64_t *used, struct slice data, struct fault *fault);
 
 #endif

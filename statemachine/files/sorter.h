@@ -14,10 +14,10 @@ struct sorter *sorter_open(struct fault *fault); /* NULL on error */
 void sorter_close(struct sorter *s);             /* accepts NULL */
 
 /* Copies a non-empty string. 0 or -1. */
-int sorter_add(struct sorter *s, const struct bytes *string, struct fault *fault);
+[[nodiscard]] int sorter_add(struct sorter *s, const struct bytes *string, struct fault *fault);
 
 /* 1 and the next string, valid until the next call; 0 at the end; or -1. */
-int sorter_next(struct sorter *s, struct cursor *string, struct fault *fault);
+[[nodiscard]] int sorter_next(struct sorter *s, struct cursor *string, struct fault *fault);
 
 /* Numbers in a sort key are big-endian, so that they sort by value. */
 static inline void sorter_append_number(struct bytes *out, uint64_t value)

@@ -20,27 +20,27 @@
 
 /* Describes the effect of `r` on the waiting stakes of a round. `member` is the record that names
  * that round: either the subject of `r`, or the subject's bet. 0 or -1. */
-int feed_describe_round(const struct feed_window *w, const struct record *subject,
-                        const struct record *member, const struct record *r, struct feed_round *out,
-                        struct fault *fault);
+[[nodiscard]] int feed_describe_round(const struct feed_window *w, const struct record *subject,
+                                      const struct record *member, const struct record *r,
+                                      struct feed_round *out, struct fault *fault);
 
 /* Sets the context's `stake`, `closes` and `in_old_round`, for the same arguments. 0 or -1. */
-int feed_describe_stakes(const struct feed_window *w, const struct record *subject,
-                         const struct record *member, struct feed_entry *entry,
-                         struct fault *fault);
+[[nodiscard]] int feed_describe_stakes(const struct feed_window *w, const struct record *subject,
+                                       const struct record *member, struct feed_entry *entry,
+                                       struct fault *fault);
 
 /* Amends the results of the two functions above if the provider sends a credit for each bet, so
  * that one credit does not end the wait of the round's other stakes. `bet` is the earlier bet that
  * the subject names, or NULL. 0 or -1. */
-int feed_describe_own_bet(const struct feed_window *w, const struct record *subject,
-                          const struct record *member, const struct record *bet,
-                          struct feed_entry *entry, struct fault *fault);
+[[nodiscard]] int feed_describe_own_bet(const struct feed_window *w, const struct record *subject,
+                                        const struct record *member, const struct record *bet,
+                                        struct feed_entry *entry, struct fault *fault);
 
 /* Sets context->promotional and context->jackpot. A free spin's win is promotional unless a paid
  * bet led to it. Only the records before the subject decide that, so every node gets the same
  * answer. 0 or -1. */
-int feed_describe_promotion(const struct feed_window *w, const struct record *subject,
-                            const struct record *bet, struct feed_context *context,
-                            struct fault *fault);
+[[nodiscard]] int feed_describe_promotion(const struct feed_window *w, const struct record *subject,
+                                          const struct record *bet, struct feed_context *context,
+                                          struct fault *fault);
 
 #endif

@@ -7,7 +7,7 @@
 #include "statemachine/types/feed.h"
 
 /* Sets lacks_stake and needs_review in the entry's context, whose settle_seq must be known. */
-int feed_describe_stakeless(const struct state *s, const struct record *subject,
-                            struct feed_entry *entry, struct fault *fault);
+[[nodiscard]] int feed_describe_stakeless(const struct state *s, const struct record *subject,
+                                          struct feed_entry *entry, struct fault *fault);
 
 #endif

@@ -22,13 +22,13 @@ struct feed_window {
 
 /* Loads the window for the scan's records. The window stays empty if the scan is told to stop
  * meanwhile. Returns 0 or -1; release the window either way. */
-int feed_window_load(struct feed_window *w, const struct state *s, const struct feed_scan *scan,
-                     struct fault *fault);
+[[nodiscard]] int feed_window_load(struct feed_window *w, const struct state *s,
+                                   const struct feed_scan *scan, struct fault *fault);
 void feed_window_release(struct feed_window *w);
 
 /* Reads a record that must exist. `sealed` may be NULL. 0 or -1. */
-int feed_window_record(const struct feed_window *w, uint64_t seq, struct record *r,
-                       struct slice *sealed, struct fault *fault);
+[[nodiscard]] int feed_window_record(const struct feed_window *w, uint64_t seq, struct record *r,
+                                     struct slice *sealed, struct fault *fault);
 
 /* Prefetches an entry that will be read soon, because a window is larger than the CPU's nearer
  * caches. */
@@ -38,12 +38,12 @@ void feed_window_prefetch(const struct feed_window *w, uint64_t seq);
 bool feed_window_predates(const struct feed_window *w, uint64_t seq, uint64_t at_ms);
 
 /* The current state of the round that the record names: 1, 0 if there is none, or -1. */
-int feed_window_round(const struct feed_window *w, const struct record *r, struct round *round,
-                      struct fault *fault);
+[[nodiscard]] int feed_window_round(const struct feed_window *w, const struct record *r,
+                                    struct round *round, struct fault *fault);
 
 /* The segment of the record's player, or empty. 0 or -1. */
-int feed_window_segment(const struct feed_window *w, const struct record *r, struct slice *segment,
-                        struct fault *fault);
+[[nodiscard]] int feed_window_segment(const struct feed_window *w, const struct record *r,
+                                      struct slice *segment, struct fault *fault);
 
 /* What a provider's win settles. */
 enum crediting {
@@ -55,6 +55,7 @@ enum crediting {
 };
 
 /* The enum crediting of the record's provider, as it is set now, or -1. */
-int feed_window_crediting(const struct feed_window *w, const struct record *r, struct fault *fault);
+[[nodiscard]] int feed_window_crediting(const struct feed_window *w, const struct record *r,
+                                        struct fault *fault);
 
 #endif

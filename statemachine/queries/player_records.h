@@ -17,13 +17,13 @@ struct player_records {
 };
 
 /* 0 or -1. Release it in either case. All zeros is a reader that is not usable. */
-int player_records_open(struct player_records *p, const struct state *s, struct slice player,
-                        struct fault *fault);
+[[nodiscard]] int player_records_open(struct player_records *p, const struct state *s,
+                                      struct slice player, struct fault *fault);
 void player_records_release(struct player_records *p);
 
 /* Sets *seq to a record after `after`, up to which the player has no other: the player's next one,
  * or the seq that the ledger gives next. `after` must never fall. 0 or -1. */
-int player_records_next(struct player_records *p, uint64_t after, uint64_t *seq,
-                        struct fault *fault);
+[[nodiscard]] int player_records_next(struct player_records *p, uint64_t after, uint64_t *seq,
+                                      struct fault *fault);
 
 #endif

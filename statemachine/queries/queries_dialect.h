@@ -17,7 +17,7 @@
 #include "statemachine/machine_private.h"
 
 /* 0, or -1 if the replica is broken. The payload borrows from m->records. Loop thread. */
-int query_for_dialect(struct machine *m, const struct query *q, struct answer *a,
-                      struct fault *fault);
+[[nodiscard]] int query_for_dialect(struct machine *m, const struct query *q, struct answer *a,
+                                    struct fault *fault);
 
 #endif

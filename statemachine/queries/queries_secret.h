@@ -4,6 +4,7 @@
 
 #include "statemachine/machine_private.h"
 
-int query_secrets(struct machine *m, const struct query *q, struct answer *a, struct fault *fault);
+[[nodiscard]] int query_secrets(struct machine *m, const struct query *q, struct answer *a,
+                                struct fault *fault);
 
 #endif

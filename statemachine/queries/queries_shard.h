@@ -7,19 +7,21 @@
 #include "statemachine/types/shard/holding.h"
 
 /* 0, or -1 if the replica is broken. The payload borrows until the next query. */
-int query_for_shard(struct machine *m, const struct query *q, struct answer *a,
-                    struct fault *fault);
+[[nodiscard]] int query_for_shard(struct machine *m, const struct query *q, struct answer *a,
+                                  struct fault *fault);
 
 /* The parts of query_for_shard that answer QUERY_CLAIM, QUERY_SWEEP and QUERY_HOLDINGS. */
-int query_claim(struct state *s, const struct query *q, struct bytes *out, struct fault *fault);
-int query_sweep(const struct state *s, const struct query *q, struct bytes *out,
-                struct fault *fault);
-int query_holdings(struct state *s, const struct query *q, struct bytes *out, struct fault *fault);
+[[nodiscard]] int query_claim(struct state *s, const struct query *q, struct bytes *out,
+                              struct fault *fault);
+[[nodiscard]] int query_sweep(const struct state *s, const struct query *q, struct bytes *out,
+                              struct fault *fault);
+[[nodiscard]] int query_holdings(struct state *s, const struct query *q, struct bytes *out,
+                                 struct fault *fault);
 
 /* *h borrows from the state. 0 or -1. */
-int holding_of_claim(struct state *s, const struct claimed_id *claim, struct holding *h,
-                     struct fault *fault);
-int holding_of_entry(const struct state *s, const struct entry_ref *entry, struct holding *h,
-                     struct fault *fault);
+[[nodiscard]] int holding_of_claim(struct state *s, const struct claimed_id *claim,
+                                   struct holding *h, struct fault *fault);
+[[nodiscard]] int holding_of_entry(const struct state *s, const struct entry_ref *entry,
+                                   struct holding *h, struct fault *fault);
 
 #endif

@@ -29,8 +29,8 @@ struct exit {
 };
 
 /* Runs `work`, which may call rules. Returns 0, or -1 with the fault if it has left by the exit. */
-int exit_catch(struct state *s, void (*work)(struct state *s, void *context), void *context,
-               struct fault *fault);
+[[nodiscard]] int exit_catch(struct state *s, void (*work)(struct state *s, void *context),
+                             void *context, struct fault *fault);
 
 /* Leaves with the fault that is already set, or with this text. */
 [[noreturn]] void exit_leave(const struct state *s);

@@ -13,6 +13,6 @@
 
 /* Indexes up to `rows` (> 0) more sessions and records. Does nothing at level 1, or once all are
  * indexed. Must not be called within a draft. Returns 0, or -1 if the replica is broken. */
-int backfill_step(struct state *s, size_t rows, struct fault *fault);
+[[nodiscard]] int backfill_step(struct state *s, size_t rows, struct fault *fault);
 
 #endif

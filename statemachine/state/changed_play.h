@@ -65,21 +65,23 @@ static inline bool entry_may_stand_for_play(const struct state *s, const struct 
 }
 
 /* The entry by which `r` belongs to a play: the one that it voids, or else itself. */
-int changed_play_member_of(const struct state *s, const struct record *r, uint64_t *seq,
-                           struct fault *fault);
+[[nodiscard]] int changed_play_member_of(const struct state *s, const struct record *r,
+                                         uint64_t *seq, struct fault *fault);
 
 /* These set *play, whose id is 0 if there is none, and return 0. */
-int changed_play_read(const struct state *s, uint64_t id, struct changed_play *play,
-                      struct fault *fault);
-int changed_play_of_entry(const struct state *s, uint64_t seq, struct changed_play *play,
-                          struct fault *fault);
-int changed_play_of_round(const struct state *s, const struct record *member, struct slice round,
-                          struct changed_play *play, struct fault *fault);
+[[nodiscard]] int changed_play_read(const struct state *s, uint64_t id, struct changed_play *play,
+                                    struct fault *fault);
+[[nodiscard]] int changed_play_of_entry(const struct state *s, uint64_t seq,
+                                        struct changed_play *play, struct fault *fault);
+[[nodiscard]] int changed_play_of_round(const struct state *s, const struct record *member,
+                                        struct slice round, struct changed_play *play,
+                                        struct fault *fault);
 
 void changed_play_put(struct state *s, const struct changed_play *play);
 /* Adds entry `seq`, which leaves any other play. The caller puts the play, and marks the entry's
  * row. */
-int changed_play_add(struct state *s, struct changed_play *play, uint64_t seq, struct fault *fault);
+[[nodiscard]] int changed_play_add(struct state *s, struct changed_play *play, uint64_t seq,
+                                   struct fault *fault);
 /* The caller sets has_changed_play in the round's row. */
 void changed_play_put_round(struct state *s, const struct record *member, struct slice round,
                             uint64_t id);
@@ -91,21 +93,21 @@ struct play_member {
 
 /* Reads the next member, newest first. *seq begins as play->last_member. Returns 1, or 0 at the
  * end. */
-int changed_play_next(const struct state *s, const struct changed_play *play, uint64_t *seq,
-                      struct play_member *member, struct fault *fault);
+[[nodiscard]] int changed_play_next(const struct state *s, const struct changed_play *play,
+                                    uint64_t *seq, struct play_member *member, struct fault *fault);
 
 /* Whether a new entry of the provider continues the play: 1, 0 or -1. */
-int changed_play_is_disputed(const struct state *s, const struct changed_play *play,
-                             struct fault *fault);
+[[nodiscard]] int changed_play_is_disputed(const struct state *s, const struct changed_play *play,
+                                           struct fault *fault);
 
-int changed_play_versions(const struct state *s, const struct changed_play *play,
-                          struct versions *v, struct fault *fault);
+[[nodiscard]] int changed_play_versions(const struct state *s, const struct changed_play *play,
+                                        struct versions *v, struct fault *fault);
 
 /* The same for the play of `r`, if that can be its open_seq; else *v is zero. This also sets
  * difference_minor: what the provider's version adds to the available funds in the currency of `r`.
  * A list asks this of every later entry and void, so all but the newest cost only a few reads. */
-int changed_play_versions_at(const struct state *s, const struct record *r, struct versions *v,
-                             struct fault *fault);
+[[nodiscard]] int changed_play_versions_at(const struct state *s, const struct record *r,
+                                           struct versions *v, struct fault *fault);
 
 /* Brings the index of open plays (open_plays.h) up to date for the plays in s->touched, and empties
  * that. A play's versions depend only on its own rows and on its members' transactions, and each
@@ -113,7 +115,7 @@ int changed_play_versions_at(const struct state *s, const struct record *r, stru
 [[nodiscard]] int changed_play_update_index(struct state *s, struct fault *fault);
 
 /* Whether staff have closed the exception of entry `seq`: 1, 0 or -1. */
-int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault);
+[[nodiscard]] int state_is_resolved(const struct state *s, uint64_t seq, struct fault *fault);
 void state_put_resolved(struct state *s, uint64_t seq, uint64_t by_seq);
 
 #endif

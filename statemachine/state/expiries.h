@@ -56,14 +56,15 @@ struct expiries *expiries_window(struct expiry_windows *all, const struct state 
 /* Does a bounded step of a pass, and keeps at most `n_max` expiries. Returns 1 if the list then has
  * every expiry of the window up to s->clock_ms, else 0. Below feature level 2, and until the index
  * is complete, the list stays empty and the result is 1. */
-int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms, size_t n_max,
-                    struct fault *fault);
+[[nodiscard]] int expiries_update(struct expiries *e, const struct state *s, uint64_t ledger_ms,
+                                  size_t n_max, struct fault *fault);
 
 /* The index of the first expiry after `last`, or e->n. */
 size_t expiries_after(const struct expiries *e, struct hold_expiry last);
 
 /* Returns 1 if the withdrawal at that index is neither confirmed nor cancelled, and still has that
  * expiry. Otherwise marks the expiry as ended, and returns 0. */
-int expiries_stands(struct expiries *e, const struct state *s, size_t index, struct fault *fault);
+[[nodiscard]] int expiries_stands(struct expiries *e, const struct state *s, size_t index,
+                                  struct fault *fault);
 
 #endif

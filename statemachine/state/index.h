@@ -87,7 +87,7 @@ struct index_sink index_sink_of(struct state *s);
 
 /* A rollback of level 1 does not record the round of its original, as later rollbacks do. This
  * fills that round in, after which *r no longer matches its hash. */
-int index_inherit_round(const struct state *s, struct record *r, struct fault *fault);
+[[nodiscard]] int index_inherit_round(const struct state *s, struct record *r, struct fault *fault);
 
 struct index_progress {
     bool sessions_left;        /* sessions are backfilled first, in the order of their ids */
@@ -100,7 +100,8 @@ static inline bool index_is_complete(const struct index_progress *p)
     return !p->sessions_left && p->records_left == 0;
 }
 
-int index_progress(const struct state *s, struct index_progress *p, struct fault *fault);
+[[nodiscard]] int index_progress(const struct state *s, struct index_progress *p,
+                                 struct fault *fault);
 /* True if the last checkpoint has the index entries of all records from below level 3, so that a
  * search for them can skip the memtables. Replicas take their checkpoints at different times, so
  * the answer may save work, but must never change a result. */

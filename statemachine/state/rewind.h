@@ -18,7 +18,7 @@
 /* Sets the time to `to_ms`. With `rewrites`, as below level 4, this scans four tables and rewrites
  * their rows, so its duration grows with the state. Otherwise it notes the reset, and those rows
  * are adjusted when they are read (rewinds.h). Returns 0, or -1 if the replica is broken. */
-int state_rewind(struct state *s, uint64_t to_ms, bool rewrites, struct fault *fault);
+[[nodiscard]] int state_rewind(struct state *s, uint64_t to_ms, bool rewrites, struct fault *fault);
 
 /* Whether time was set back after record `seq`, so that the deadlines which the record set may have
  * moved. */

@@ -49,28 +49,31 @@ static inline bool win_awaits_voided_play(const struct transaction *win)
 /* Returns 1 if `win` names an applied bet of its own player and currency, else 0. For a win from
  * below level 3, the bet must also be the earlier record. A win that is still being decided has seq
  * 0. */
-int settlement_find_bet(const struct state *s, struct id_space ids, const struct record *win,
-                        struct entry_ref *bet, struct fault *fault);
+[[nodiscard]] int settlement_find_bet(const struct state *s, struct id_space ids,
+                                      const struct record *win, struct entry_ref *bet,
+                                      struct fault *fault);
 
 /* The same for any record of the ledger: 0 unless it is an applied, unreversed win. */
-int settlement_of_record(const struct state *s, struct id_space ids, const struct record *r,
-                         struct entry_ref *bet, struct fault *fault);
+[[nodiscard]] int settlement_of_record(const struct state *s, struct id_space ids,
+                                       const struct record *r, struct entry_ref *bet,
+                                       struct fault *fault);
 
 void settlement_add_win(struct state *s, struct entry_ref *bet);
 
 /* Counts a win whose bet was not found. */
-int settlement_add_early_win(struct state *s, const struct record *win, struct fault *fault);
+[[nodiscard]] int settlement_add_early_win(struct state *s, const struct record *win,
+                                           struct fault *fault);
 /* The number of unreversed wins that preceded this bet. Its rollback can stand in for it. */
-int settlement_early_wins(const struct state *s, const struct record *bet, uint64_t *wins,
-                          struct fault *fault);
+[[nodiscard]] int settlement_early_wins(const struct state *s, const struct record *bet,
+                                        uint64_t *wins, struct fault *fault);
 
 /* Takes a reversed win off its bet's count, if it was counted. */
-int settlement_remove_win(struct state *s, struct id_space ids, const struct record *win,
-                          struct fault *fault);
+[[nodiscard]] int settlement_remove_win(struct state *s, struct id_space ids,
+                                        const struct record *win, struct fault *fault);
 
 void settlement_put_lost_stake(struct state *s, const struct record *bet);
 /* The seq of the newest lost stake of the record's round and currency, or 0. */
-int settlement_lost_stake(const struct state *s, const struct record *r, uint64_t *seq,
-                          struct fault *fault);
+[[nodiscard]] int settlement_lost_stake(const struct state *s, const struct record *r,
+                                        uint64_t *seq, struct fault *fault);
 
 #endif

@@ -27,41 +27,42 @@
 struct slice dialect_key(char kind, struct slice principal, struct slice id,
                          char out[static STORE_KEY_MAX]);
 
-int state_dialect(const struct state *s, struct slice principal, struct dialect_settings *settings,
-                  struct fault *fault);
+[[nodiscard]] int state_dialect(const struct state *s, struct slice principal,
+                                struct dialect_settings *settings, struct fault *fault);
 void state_put_dialect(struct state *s, struct slice principal,
                        const struct dialect_settings *settings);
 struct slice dialect_settings_key(struct slice principal, char out[static STORE_KEY_MAX]);
 
-int state_grant(const struct state *s, struct slice provider, struct slice id, struct grant *grant,
-                struct fault *fault);
+[[nodiscard]] int state_grant(const struct state *s, struct slice provider, struct slice id,
+                              struct grant *grant, struct fault *fault);
 void state_put_grant(struct state *s, struct slice provider, struct slice id,
                      const struct grant *grant);
 
-int state_reference(const struct state *s, struct slice provider, struct slice player,
-                    struct slice reference, struct slice *bet, struct fault *fault);
+[[nodiscard]] int state_reference(const struct state *s, struct slice provider, struct slice player,
+                                  struct slice reference, struct slice *bet, struct fault *fault);
 void state_put_reference(struct state *s, struct slice provider, struct slice player,
                          struct slice reference, struct slice bet);
 
-int state_unallocated(const struct state *s, struct slice gateway, struct slice id,
-                      struct unallocated *payment, struct fault *fault);
+[[nodiscard]] int state_unallocated(const struct state *s, struct slice gateway, struct slice id,
+                                    struct unallocated *payment, struct fault *fault);
 void state_put_unallocated(struct state *s, const struct unallocated *payment);
 /* The key of a payment. With an empty id, or an empty gateway and id, it is a prefix for a scan. */
 struct slice unallocated_key(struct slice gateway, struct slice id, char out[static STORE_KEY_MAX]);
-int unallocated_decode(struct slice value, struct unallocated *payment, struct fault *fault);
+[[nodiscard]] int unallocated_decode(struct slice value, struct unallocated *payment,
+                                     struct fault *fault);
 
 /* *encoded is for capture_decode, and empty if there is no row. */
-int state_capture(const struct state *s, struct slice gateway, struct slice payment,
-                  struct slice *encoded, struct fault *fault);
+[[nodiscard]] int state_capture(const struct state *s, struct slice gateway, struct slice payment,
+                                struct slice *encoded, struct fault *fault);
 void state_put_capture(struct state *s, struct slice gateway, struct slice payment,
                        const struct capture *capture);
 
 /* Returns 1 if the id has a mark ('o'). */
-int state_outcome(const struct state *s, struct slice gateway, struct slice id,
-                  struct fault *fault);
+[[nodiscard]] int state_outcome(const struct state *s, struct slice gateway, struct slice id,
+                                struct fault *fault);
 void state_put_outcome(struct state *s, struct slice gateway, struct slice id);
 /* Whether the gateway's event has taken back a deposit by staff: 1, 0 or -1. */
-int state_is_replaced(const struct state *s, struct slice gateway, struct slice deposit,
-                      struct fault *fault);
+[[nodiscard]] int state_is_replaced(const struct state *s, struct slice gateway,
+                                    struct slice deposit, struct fault *fault);
 
 #endif

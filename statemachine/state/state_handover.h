@@ -15,20 +15,20 @@
 #include "statemachine/types/shard/handover.h"
 
 /* Both return an enum handover_state, or -1. With HANDOVER_NONE, *handover is zero. */
-int state_handover(const struct state *s, struct slice gateway, struct slice payment,
-                   struct handover *handover, struct fault *fault);
-int state_handover_at(const struct state *s, uint64_t position, struct handover *handover,
-                      struct fault *fault);
+[[nodiscard]] int state_handover(const struct state *s, struct slice gateway, struct slice payment,
+                                 struct handover *handover, struct fault *fault);
+[[nodiscard]] int state_handover_at(const struct state *s, uint64_t position,
+                                    struct handover *handover, struct fault *fault);
 /* Stores the handover, and adds its payment to the end of the list ('l'). 0 or -1. */
-int state_put_handover(struct state *s, enum handover_state state, const struct handover *handover,
-                       struct fault *fault);
+[[nodiscard]] int state_put_handover(struct state *s, enum handover_state state,
+                                     const struct handover *handover, struct fault *fault);
 
 /* *ids is a sequence of texts. It stops growing at one more than HANDOVER_ENTRIES_MAX, which shows
  * that the payment has too many records for a handover. Both functions return 0 or -1. */
-int state_entry_ids(const struct state *s, struct slice gateway, struct slice payment,
-                    struct cursor *ids, struct fault *fault);
-int state_add_entry_id(struct state *s, struct slice gateway, struct slice payment, struct slice id,
-                       struct fault *fault);
+[[nodiscard]] int state_entry_ids(const struct state *s, struct slice gateway, struct slice payment,
+                                  struct cursor *ids, struct fault *fault);
+[[nodiscard]] int state_add_entry_id(struct state *s, struct slice gateway, struct slice payment,
+                                     struct slice id, struct fault *fault);
 
 struct carried_entry {
     struct slice payment;
@@ -38,8 +38,8 @@ struct carried_entry {
 /* Finds an entry that a handover has brought. If a payment has left this shard and come back, the
  * shard may also have its own record under that id. The carried entry is then the newer of the
  * two. */
-int state_carried(const struct state *s, struct slice gateway, struct slice id,
-                  struct carried_entry *carried, struct fault *fault);
+[[nodiscard]] int state_carried(const struct state *s, struct slice gateway, struct slice id,
+                                struct carried_entry *carried, struct fault *fault);
 void state_put_carried(struct state *s, struct slice gateway, const struct carried_entry *carried);
 
 /* Level 2 wrote no 'n' rows. When an older payment is to be handed over, the rows are filled in by
@@ -50,7 +50,8 @@ struct handover_index {
 };
 
 /* 0 or -1. */
-int state_handover_index(const struct state *s, struct handover_index *index, struct fault *fault);
+[[nodiscard]] int state_handover_index(const struct state *s, struct handover_index *index,
+                                       struct fault *fault);
 void state_put_handover_index(struct state *s, const struct handover_index *index);
 
 #endif

@@ -16,22 +16,25 @@
 enum kept_state { KEPT_NONE = 0, KEPT_WAITING = 1, KEPT_APPLIED = 2, KEPT_DISMISSED = 3 };
 
 /* Returns an enum kept_state, or -1. *k is valid with KEPT_WAITING. */
-int state_kept(const struct state *s, uint64_t number, struct kept_event *k, struct fault *fault);
+[[nodiscard]] int state_kept(const struct state *s, uint64_t number, struct kept_event *k,
+                             struct fault *fault);
 
 /* Replaces *k by the next waiting event after the number k->number. An empty gateway or payment
  * matches every event. Returns 1, 0 at the end, or -1. */
-int state_next_kept(const struct state *s, struct slice gateway, struct slice payment,
-                    struct kept_event *k, struct fault *fault);
+[[nodiscard]] int state_next_kept(const struct state *s, struct slice gateway, struct slice payment,
+                                  struct kept_event *k, struct fault *fault);
 
 /* Numbers and stores a new event. Returns 1, or 0 if `most` events are already waiting, or -1. */
-int state_add_kept(struct state *s, struct kept_event k, unsigned most, struct fault *fault);
+[[nodiscard]] int state_add_kept(struct state *s, struct kept_event k, unsigned most,
+                                 struct fault *fault);
 /* Replaces a waiting event. */
 void state_put_kept(struct state *s, const struct kept_event *k);
 /* Takes the event out of the queue, and keeps only how it ended. 0 or -1. */
-int state_end_kept(struct state *s, uint64_t number, enum kept_state end, struct fault *fault);
+[[nodiscard]] int state_end_kept(struct state *s, uint64_t number, enum kept_state end,
+                                 struct fault *fault);
 
-int state_dispute(const struct state *s, struct slice gateway, struct slice id,
-                  struct slice *payment, struct fault *fault);
+[[nodiscard]] int state_dispute(const struct state *s, struct slice gateway, struct slice id,
+                                struct slice *payment, struct fault *fault);
 void state_put_dispute(struct state *s, struct slice gateway, struct slice id,
                        struct slice payment);
 

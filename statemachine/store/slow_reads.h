@@ -37,9 +37,9 @@ struct store_read {
 /* Does a read during a slice. Returns 1, 0 or -1, as the store does; -1 with s->paused set means
  * that the slice is over. The result borrows as the store's does, and at most until the next
  * slow_reads_forget. */
-int slow_reads_read(struct slow_reads *s, const struct store *store,
-                    const uint8_t hash_key[CHANGES_HASH_KEY_BYTES], struct store_read *read,
-                    struct fault *fault);
+[[nodiscard]] int slow_reads_read(struct slow_reads *s, const struct store *store,
+                                  const uint8_t hash_key[CHANGES_HASH_KEY_BYTES],
+                                  struct store_read *read, struct fault *fault);
 
 /* Call this when the store has begun to show the memtable `written`. It drops the kept results that
  * those writes may have changed. If no query has paused since the last call, it drops all

@@ -24,7 +24,8 @@ struct audit_stage {
 };
 
 /* Returns 0, or -1 with the first fault. No piece is running afterwards. */
-int audit_in_pieces(struct audit *a, const struct audit_stage *stage, struct fault *fault);
+[[nodiscard]] int audit_in_pieces(struct audit *a, const struct audit_stage *stage,
+                                  struct fault *fault);
 
 /* Returns the pool for an audit of `m`, or NULL if `threads` is 0 or other threads cannot read that
  * machine. */

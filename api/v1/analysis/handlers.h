@@ -4,10 +4,10 @@
 
 #include "api/request/exchange.h"
 
-int handle_ledger_figures(struct exchange *x); /* figures.c */
+[[nodiscard]] int handle_ledger_figures(struct exchange *x); /* figures.c */
 
 /* labels.c */
-int handle_label_set(struct exchange *x);
-int handle_label_list(struct exchange *x);
+[[nodiscard]] int handle_label_set(struct exchange *x);
+[[nodiscard]] int handle_label_list(struct exchange *x);
 
 #endif

@@ -22,6 +22,6 @@ struct bulk_file {
 };
 
 /* Returns 0, or -1 with the fault. The fault's text is empty if one of the functions has failed. */
-int bulk_file_read(const struct bulk_file *file, struct fault *fault);
+[[nodiscard]] int bulk_file_read(const struct bulk_file *file, struct fault *fault);
 
 #endif

@@ -5,18 +5,18 @@
 
 #include "api/request/exchange.h"
 
-int handle_dialect_list(struct exchange *x);
+[[nodiscard]] int handle_dialect_list(struct exchange *x);
 
-int handle_grant_create(struct exchange *x);
-int handle_grant(struct exchange *x);
-int handle_grant_cancel(struct exchange *x);
+[[nodiscard]] int handle_grant_create(struct exchange *x);
+[[nodiscard]] int handle_grant(struct exchange *x);
+[[nodiscard]] int handle_grant_cancel(struct exchange *x);
 
-int handle_unallocated_list(struct exchange *x);
-int handle_unallocated(struct exchange *x);
-int handle_unallocated_assign(struct exchange *x);
-int handle_unallocated_refund(struct exchange *x);
+[[nodiscard]] int handle_unallocated_list(struct exchange *x);
+[[nodiscard]] int handle_unallocated(struct exchange *x);
+[[nodiscard]] int handle_unallocated_assign(struct exchange *x);
+[[nodiscard]] int handle_unallocated_refund(struct exchange *x);
 
-int handle_kept_list(struct exchange *x);
-int handle_kept_dismiss(struct exchange *x);
+[[nodiscard]] int handle_kept_list(struct exchange *x);
+[[nodiscard]] int handle_kept_dismiss(struct exchange *x);
 
 #endif

@@ -35,10 +35,12 @@ struct happening {
 };
 
 /* Selects the types and families in a comma-separated list; an empty list selects all. */
-int event_filter_read(struct exchange *x, struct slice list, struct event_filter *filter);
+[[nodiscard]] int event_filter_read(struct exchange *x, struct slice list,
+                                    struct event_filter *filter);
 
 /* Fills in the rest of *h from h->item. */
-int happening_decode(struct exchange *x, const struct event_filter *filter, struct happening *h);
+[[nodiscard]] int happening_decode(struct exchange *x, const struct event_filter *filter,
+                                   struct happening *h);
 
 /* Writes one event to x->w. */
 void event_write(struct exchange *x, const struct happening *h, unsigned kind);

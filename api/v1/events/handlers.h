@@ -4,7 +4,7 @@
 
 #include "api/request/exchange.h"
 
-int handle_events(struct exchange *x);
-int handle_event_stream(struct exchange *x);
+[[nodiscard]] int handle_events(struct exchange *x);
+[[nodiscard]] int handle_event_stream(struct exchange *x);
 
 #endif

@@ -7,7 +7,7 @@
 
 /* Finds a provider that this node may call: it has a launcher and a launch_url, it is not disabled,
  * and this cluster is no drill copy. After 0, the caller releases *endpoint. */
-int callee_find(struct exchange *x, struct slice name, struct endpoint **endpoint);
+[[nodiscard]] int callee_find(struct exchange *x, struct slice name, struct endpoint **endpoint);
 
 /* The timeout of one call: the provider's launch_timeout_ms, or x->timeout_ms if that is shorter
  * and the client has sent Florin-Timeout-Ms. */

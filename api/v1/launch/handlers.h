@@ -4,16 +4,16 @@
 
 #include "api/request/exchange.h"
 
-int handle_launch(struct exchange *x);
-int handle_game_list(struct exchange *x);
-int handle_table_list(struct exchange *x);
+[[nodiscard]] int handle_launch(struct exchange *x);
+[[nodiscard]] int handle_game_list(struct exchange *x);
+[[nodiscard]] int handle_table_list(struct exchange *x);
 
-int handle_free_rounds_grant(struct exchange *x);
-int handle_free_rounds(struct exchange *x);
-int handle_free_rounds_retry(struct exchange *x);
-int handle_free_rounds_cancel(struct exchange *x);
-int handle_free_rounds_list(struct exchange *x);
-int handle_free_rounds_bets(struct exchange *x);
+[[nodiscard]] int handle_free_rounds_grant(struct exchange *x);
+[[nodiscard]] int handle_free_rounds(struct exchange *x);
+[[nodiscard]] int handle_free_rounds_retry(struct exchange *x);
+[[nodiscard]] int handle_free_rounds_cancel(struct exchange *x);
+[[nodiscard]] int handle_free_rounds_list(struct exchange *x);
+[[nodiscard]] int handle_free_rounds_bets(struct exchange *x);
 
 /* For approvals of COMMAND_FREE_ROUNDS. free_rounds_put_operation writes the command's terms into
  * an open map. free_rounds_after_approval tries to issue the approved rounds. If that fails, the

@@ -15,10 +15,10 @@ struct launch_request {
 };
 
 /* Both return 0, or -1 with the problem. */
-int launch_request_read(const struct value *body, struct launch_request *r,
-                        struct problem *problem);
+[[nodiscard]] int launch_request_read(const struct value *body, struct launch_request *r,
+                                      struct problem *problem);
 /* Whether the dialect, which has a launcher, can do what is asked. */
-int launch_request_check(const struct launch_request *r, const struct dialect *dialect,
-                         struct problem *problem);
+[[nodiscard]] int launch_request_check(const struct launch_request *r,
+                                       const struct dialect *dialect, struct problem *problem);
 
 #endif

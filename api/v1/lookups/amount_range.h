@@ -10,8 +10,8 @@ struct amount_range {
 };
 
 /* An empty text sets no bound. Returns 0, or -1 with the problem set. */
-int amount_range_read(struct exchange *x, const char *min, const char *max,
-                      struct amount_range *range);
+[[nodiscard]] int amount_range_read(struct exchange *x, const char *min, const char *max,
+                                    struct amount_range *range);
 
 /* Either the requested amount or the amount that moved may match. They differ after a rejection, a
  * shortfall or a settle. */

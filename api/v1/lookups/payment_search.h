@@ -47,8 +47,9 @@ struct payment_search {
 
 /* Borrows the filter. `after` is NULL for the first page. Fails with history_changed if `after` is
  * of another period or history. Call payment_search_end in either case. */
-int payment_search_begin(struct payment_search *s, struct exchange *x,
-                         const struct payment_filter *filter, const struct payment_cursor *after);
+[[nodiscard]] int payment_search_begin(struct payment_search *s, struct exchange *x,
+                                       const struct payment_filter *filter,
+                                       const struct payment_cursor *after);
 
 bool payment_search_is_done(const struct payment_search *s);
 

@@ -10,8 +10,8 @@
 #include "api/metrics/refusal_log.h"
 #include "api/request/exchange.h"
 
-int handle_provider_requests(struct exchange *x);
-int handle_gateway_requests(struct exchange *x);
+[[nodiscard]] int handle_provider_requests(struct exchange *x);
+[[nodiscard]] int handle_gateway_requests(struct exchange *x);
 
 /* Writes the members `requests` and `unanswered`, and sets *more if the filter's limit left some
  * out. Returns the latest start of any node that answered, in Unix ms. Refusals from before that

@@ -21,19 +21,19 @@ struct rate_list {
 };
 
 /* Reads the selected rates from the home shard. Release the list even after a failure. */
-int rate_list_read(struct exchange *x, const struct rate_selection *selection,
-                   struct rate_list *list);
+[[nodiscard]] int rate_list_read(struct exchange *x, const struct rate_selection *selection,
+                                 struct rate_list *list);
 void rate_list_release(struct rate_list *list);
 
 /* Looks the code up as it is, and then in capitals. If only the capitals match, they replace
  * `code`. Returns 1 with the scale, 0 if there is no such currency, or -1. */
-int currency_find(struct exchange *x, enum ticket_kind consistency, char code[static ID_MAX + 1],
-                  uint8_t *scale);
+[[nodiscard]] int currency_find(struct exchange *x, enum ticket_kind consistency,
+                                char code[static ID_MAX + 1], uint8_t *scale);
 
 /* Sets the problem unknown_currency, which names the code. Returns -1. */
 int currency_reject(struct exchange *x, struct slice code);
 
-int handle_rates_list(struct exchange *x);
-int handle_rates_set(struct exchange *x);
+[[nodiscard]] int handle_rates_list(struct exchange *x);
+[[nodiscard]] int handle_rates_set(struct exchange *x);
 
 #endif

@@ -23,18 +23,18 @@ struct saving {
 };
 
 /* save.c */
-int save_authorize(struct exchange *x);
+[[nodiscard]] int save_authorize(struct exchange *x);
 /* Returns 1 if this request is saved already, 0 if the id is free, or -1, also if another request
  * has the id. Reads only saving->id and saving->request. */
-int save_check(struct exchange *x, const struct saving *saving);
+[[nodiscard]] int save_check(struct exchange *x, const struct saving *saving);
 /* Saves the result. Each step may take x->timeout_ms. Returns 0, or 1 if a concurrent request has
  * saved it first, or -1. */
-int save_run(struct exchange *x, const struct saving *saving);
-int handle_reconciliation_resolve(struct exchange *x);
+[[nodiscard]] int save_run(struct exchange *x, const struct saving *saving);
+[[nodiscard]] int handle_reconciliation_resolve(struct exchange *x);
 
 /* saved.c. Writes the reconciliation with its first `limit` differences into an open map. */
-int saved_write(struct exchange *x, struct slice id, uint32_t limit);
-int handle_reconciliation(struct exchange *x);
-int handle_reconciliation_list(struct exchange *x);
+[[nodiscard]] int saved_write(struct exchange *x, struct slice id, uint32_t limit);
+[[nodiscard]] int handle_reconciliation(struct exchange *x);
+[[nodiscard]] int handle_reconciliation_list(struct exchange *x);
 
 #endif

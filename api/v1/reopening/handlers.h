@@ -4,8 +4,8 @@
 
 #include "api/request/route.h"
 
-int handle_cluster_open(struct exchange *x);
-int handle_rejected(struct exchange *x);
-int handle_waived(struct exchange *x);
+[[nodiscard]] int handle_cluster_open(struct exchange *x);
+[[nodiscard]] int handle_rejected(struct exchange *x);
+[[nodiscard]] int handle_waived(struct exchange *x);
 
 #endif

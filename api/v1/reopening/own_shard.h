@@ -8,8 +8,8 @@
 #include "api/request/exchange.h"
 
 /* After 0, *a borrows from *held, which the caller releases. Its verdict may be a rejection. */
-int own_shard_ask(struct exchange *x, enum ticket_kind kind, const struct query *q,
-                  struct ticket **held, struct answer *a);
+[[nodiscard]] int own_shard_ask(struct exchange *x, enum ticket_kind kind, const struct query *q,
+                                struct ticket **held, struct answer *a);
 
 /* Members that are empty match every audit event. */
 struct event_filter {
@@ -22,8 +22,8 @@ typedef void event_visit_fn(void *context, const struct action *event);
 
 /* Reads up to QUERY_RECORDS_MAX matching audit events by stale reads, newest first, and visits
  * those that were applied. The filter must have a principal or a subject. */
-int own_shard_each_event(struct exchange *x, struct event_filter filter, event_visit_fn *visit,
-                         void *context);
+[[nodiscard]] int own_shard_each_event(struct exchange *x, struct event_filter filter,
+                                       event_visit_fn *visit, void *context);
 
 /* Whether the event's detail has the word NAME=VALUE. */
 bool event_says(const struct action *event, const char *name, const char *value);

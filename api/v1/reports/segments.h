@@ -7,6 +7,6 @@
 
 /* request.c. Checks the parameter `name`, a list such as "test, staff", and removes its spaces.
  * Returns 0, or -1 with the problem set. */
-int report_read_segments(struct exchange *x, const char *name, char *list);
+[[nodiscard]] int report_read_segments(struct exchange *x, const char *name, char *list);
 
 #endif

@@ -4,7 +4,7 @@
 
 #include "api/request/exchange.h"
 
-int handle_secret_box(struct exchange *x);
-int handle_secret_box_reencrypt(struct exchange *x);
+[[nodiscard]] int handle_secret_box(struct exchange *x);
+[[nodiscard]] int handle_secret_box_reencrypt(struct exchange *x);
 
 #endif

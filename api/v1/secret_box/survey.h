@@ -19,8 +19,8 @@ struct survey {
 };
 
 /* Both fail unless every shard answers. Zero the survey first. */
-int survey_nodes(struct exchange *x, struct survey *survey);
-int survey_secrets(struct exchange *x, struct survey *survey);
+[[nodiscard]] int survey_nodes(struct exchange *x, struct survey *survey);
+[[nodiscard]] int survey_secrets(struct exchange *x, struct survey *survey);
 
 /* Writes the members of the response. */
 void survey_put(struct exchange *x, const struct survey *survey);

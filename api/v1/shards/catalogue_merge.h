@@ -27,14 +27,14 @@ struct catalogues {
 };
 
 /* Reads every shard's log. Zero *all first, and call catalogues_release even after a failure. */
-int catalogues_read(const struct shard_call *call, struct catalogues *all);
+[[nodiscard]] int catalogues_read(const struct shard_call *call, struct catalogues *all);
 void catalogues_release(struct catalogues *all);
 
 /* Appends to the home shard's log the merged rows that differ from its own, with `map` before them
  * if there are any. Also pads that log until no other log is longer. Each shard continues copying
  * from its own version, so the padding ensures that every shard gets the whole epoch that the
  * caller begins next. */
-int catalogues_merge(const struct shard_call *call, const struct catalogues *all,
-                     const struct shard_map *map);
+[[nodiscard]] int catalogues_merge(const struct shard_call *call, const struct catalogues *all,
+                                   const struct shard_map *map);
 
 #endif

@@ -25,7 +25,7 @@ typedef int conflict_fn(struct shard_call *call, const struct conflict *conflict
 /* Visits the conflicts among the grants and ledger records of the shards in `set`. Starts at *at,
  * advances *at, and pauses after about half of the call's time. A conflict can be visited several
  * times. Records older than `since_ms`, a Unix time or 0, may be skipped. */
-int conflicts_walk(struct shard_call *call, uint64_t set, uint64_t since_ms, struct position *at,
-                   conflict_fn *visit, void *context);
+[[nodiscard]] int conflicts_walk(struct shard_call *call, uint64_t set, uint64_t since_ms,
+                                 struct position *at, conflict_fn *visit, void *context);
 
 #endif

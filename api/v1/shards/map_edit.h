@@ -19,7 +19,7 @@ struct map_edit {
 
 /* Reads the home shard's map into the draft. Fails while that shard is restored, unless
  * `repairing`. */
-int map_edit_begin(struct map_edit *edit, struct exchange *x, bool repairing);
+[[nodiscard]] int map_edit_begin(struct map_edit *edit, struct exchange *x, bool repairing);
 
 /* Stores the draft with an audit event about `subject`, and tries to push it to the other shards.
  * The caller may then change the draft and commit again. */

@@ -10,7 +10,7 @@
 /* Probes each of the comma-separated endpoints, within half of the call's time. Returns 1 if the
  * cluster of *status answered, and 0 if nobody did. Returns -1 with the problem set if a rival
  * answered, or if a probe proved nothing because of overload or a pending DNS lookup. */
-int rivals_check(const struct shard_call *call, unsigned shard, struct slice endpoints,
-                 const struct shard_status *status);
+[[nodiscard]] int rivals_check(const struct shard_call *call, unsigned shard,
+                               struct slice endpoints, const struct shard_status *status);
 
 #endif

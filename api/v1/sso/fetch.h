@@ -19,6 +19,6 @@ struct fetch {
 };
 
 /* Appends the response's body and returns its status, or returns -1 with the problem. */
-int fetch_run(const struct fetch *f, struct bytes *body, struct problem *problem);
+[[nodiscard]] int fetch_run(const struct fetch *f, struct bytes *body, struct problem *problem);
 
 #endif

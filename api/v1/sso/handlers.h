@@ -4,10 +4,10 @@
 
 #include "api/request/exchange.h"
 
-int handle_sso(struct exchange *x);
-int handle_sso_start(struct exchange *x);
-int handle_sso_finish(struct exchange *x);
-int handle_sso_sign_out(struct exchange *x);
-int handle_sso_link(struct exchange *x);
+[[nodiscard]] int handle_sso(struct exchange *x);
+[[nodiscard]] int handle_sso_start(struct exchange *x);
+[[nodiscard]] int handle_sso_finish(struct exchange *x);
+[[nodiscard]] int handle_sso_sign_out(struct exchange *x);
+[[nodiscard]] int handle_sso_link(struct exchange *x);
 
 #endif

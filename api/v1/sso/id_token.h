@@ -24,14 +24,15 @@ struct id_token {
 /* Verifies the token's signature and claims. `key_set` is the provider's JWK Set. Returns 0, or -1
  * with a problem that quotes nothing of the token but an audience. Zero *token first, and release
  * it in either case. */
-int id_token_verify(struct slice compact, struct slice key_set,
-                    const struct id_token_expected *expected, struct id_token *token,
-                    struct problem *problem);
+[[nodiscard]] int id_token_verify(struct slice compact, struct slice key_set,
+                                  const struct id_token_expected *expected, struct id_token *token,
+                                  struct problem *problem);
 
 /* The part of id_token_verify that follows the check of the signature. It parses token->payload,
  * and is public so that it can be fuzzed. */
-int id_token_read_claims(struct id_token *token, const struct id_token_expected *expected,
-                         struct problem *problem);
+[[nodiscard]] int id_token_read_claims(struct id_token *token,
+                                       const struct id_token_expected *expected,
+                                       struct problem *problem);
 
 void id_token_release(struct id_token *token);
 

@@ -18,9 +18,10 @@
 enum { OIDC_FLOW_S = 600, OIDC_VERIFIER_SIZE = 96 };
 
 /* Makes a verifier, and appends the URL at which the person authenticates. */
-int oidc_start(const struct sso_settings *s, struct resolver *resolver, struct slice redirect_uri,
-               uint64_t deadline_us, char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url,
-               struct problem *problem);
+[[nodiscard]] int oidc_start(const struct sso_settings *s, struct resolver *resolver,
+                             struct slice redirect_uri, uint64_t deadline_us,
+                             char verifier[static OIDC_VERIFIER_SIZE], struct bytes *url,
+                             struct problem *problem);
 
 struct oidc_callback {
     struct slice redirect_uri, code, state, verifier;
@@ -40,8 +41,8 @@ struct oidc_person {
 void oidc_person_release(struct oidc_person *person);
 
 /* Redeems the code for verified claims. Zero *person first, and release it in either case. */
-int oidc_finish(const struct sso_settings *s, struct resolver *resolver,
-                struct oidc_callback *callback, uint64_t deadline_us, struct oidc_person *person,
-                struct problem *problem);
+[[nodiscard]] int oidc_finish(const struct sso_settings *s, struct resolver *resolver,
+                              struct oidc_callback *callback, uint64_t deadline_us,
+                              struct oidc_person *person, struct problem *problem);
 
 #endif

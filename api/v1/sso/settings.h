@@ -26,14 +26,16 @@ struct sso_settings {
 
 /* Both return 0, or -1 with a fault that never quotes the client secret. The caller releases *s in
  * either case. */
-int sso_settings_load(const char *path, struct sso_settings *s, struct fault *fault);
-int sso_settings_parse(struct slice text, struct sso_settings *s, struct fault *fault);
+[[nodiscard]] int sso_settings_load(const char *path, struct sso_settings *s, struct fault *fault);
+[[nodiscard]] int sso_settings_parse(struct slice text, struct sso_settings *s,
+                                     struct fault *fault);
 void sso_settings_release(struct sso_settings *s);
 
 /* Computes what a person's groups grant together: the union of their scopes, and the highest
  * allowance in each currency. The groups are the claim that groups_claim names. Returns 0, or -1
  * with the problem if the groups give no role, several roles or too many allowances. */
-int sso_settings_grant(const struct sso_settings *s, const struct value *claims, enum role *role,
-                       struct rights *rights, struct problem *problem);
+[[nodiscard]] int sso_settings_grant(const struct sso_settings *s, const struct value *claims,
+                                     enum role *role, struct rights *rights,
+                                     struct problem *problem);
 
 #endif

@@ -6,7 +6,8 @@
 
 /* Each page is a linearizable read. A key's texts are borrowed for the call of `visit`. Returns 0,
  * or -1 with the problem. */
-int all_keys_visit(struct exchange *x, void (*visit)(void *context, const struct key_info *key),
-                   void *context);
+[[nodiscard]] int all_keys_visit(struct exchange *x,
+                                 void (*visit)(void *context, const struct key_info *key),
+                                 void *context);
 
 #endif

@@ -10,10 +10,10 @@
 
 #include "api/request/exchange.h"
 
-int handle_approval_list(struct exchange *x);
-int handle_approval(struct exchange *x);
-int handle_approve(struct exchange *x);
-int handle_reject(struct exchange *x);
+[[nodiscard]] int handle_approval_list(struct exchange *x);
+[[nodiscard]] int handle_approval(struct exchange *x);
+[[nodiscard]] int handle_approve(struct exchange *x);
+[[nodiscard]] int handle_reject(struct exchange *x);
 
 struct decoded_approval;
 

@@ -20,7 +20,7 @@ static inline bool audit_search_is_set(const struct audit_search *s)
 
 /* Responds with the matching audit events. `page` is a QUERY_ACTIONS_BEFORE, whose seq and limit
  * select the page. Returns 0, or -1 with the problem. */
-int audit_search_respond(struct exchange *x, const struct audit_search *search,
-                         enum ticket_kind consistency, const struct query *page);
+[[nodiscard]] int audit_search_respond(struct exchange *x, const struct audit_search *search,
+                                       enum ticket_kind consistency, const struct query *page);
 
 #endif

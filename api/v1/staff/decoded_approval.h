@@ -13,12 +13,14 @@ struct decoded_approval {
     struct command operation;
 };
 
-int approval_decode(struct exchange *x, struct cursor *in, struct decoded_approval *d);
+[[nodiscard]] int approval_decode(struct exchange *x, struct cursor *in,
+                                  struct decoded_approval *d);
 
 /* Visits the player's pending approvals or, without a player, all those of x->shard. A shard has at
  * most PENDING_MAX. Each is valid during its call. */
 typedef void approval_visit_fn(void *context, const struct decoded_approval *d);
-int approvals_visit_pending(struct exchange *x, enum ticket_kind consistency, struct slice player,
-                            approval_visit_fn *visit, void *context);
+[[nodiscard]] int approvals_visit_pending(struct exchange *x, enum ticket_kind consistency,
+                                          struct slice player, approval_visit_fn *visit,
+                                          void *context);
 
 #endif

@@ -9,7 +9,7 @@
 enum { DOWNLOAD_BYTES_MAX = 32 << 20, DOWNLOAD_SECONDS_MAX = 20 };
 
 /* Checks the parameter `format`, which may be empty. */
-int download_is_wanted(struct exchange *x, const char *format, bool *wanted);
+[[nodiscard]] int download_is_wanted(struct exchange *x, const char *format, bool *wanted);
 
 /* Runs the listing to its end; `write_row` calls download_row. 413 beyond the limits above. */
 int download_list(struct listing *l, const char *file_name, bool bom, const char *const *columns,

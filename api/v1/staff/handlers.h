@@ -4,11 +4,11 @@
 
 #include "api/request/exchange.h"
 
-int handle_activity(struct exchange *x);
-int handle_timeline(struct exchange *x);
-int handle_note_add(struct exchange *x);
-int handle_note_list(struct exchange *x);
-int handle_note_erase(struct exchange *x);
-int handle_staff_presets(struct exchange *x);
+[[nodiscard]] int handle_activity(struct exchange *x);
+[[nodiscard]] int handle_timeline(struct exchange *x);
+[[nodiscard]] int handle_note_add(struct exchange *x);
+[[nodiscard]] int handle_note_list(struct exchange *x);
+[[nodiscard]] int handle_note_erase(struct exchange *x);
+[[nodiscard]] int handle_staff_presets(struct exchange *x);
 
 #endif

@@ -34,7 +34,7 @@ struct new_key {
 /* Checks a COMMAND_KEY_CREATE or COMMAND_SSO_LINK against the body's `same_owner`, whose type the
  * caller has checked. `key` is NULL for a sign-on. Returns 0 and fills in `owner`, or -1 with the
  * problem. */
-int key_owner_check(struct exchange *x, const struct command *c, const struct new_key *key,
-                    struct key_owner *owner);
+[[nodiscard]] int key_owner_check(struct exchange *x, const struct command *c,
+                                  const struct new_key *key, struct key_owner *owner);
 
 #endif

@@ -16,8 +16,8 @@
 
 /* Reads those three members of `object`. *sets gets the SET_ bit of each member that is present.
  * Returns 0, or -1 with the problem. */
-int key_rights_read(const struct value *object, struct rights *r, uint32_t *sets,
-                    struct problem *problem);
+[[nodiscard]] int key_rights_read(const struct value *object, struct rights *r, uint32_t *sets,
+                                  struct problem *problem);
 
 /* Adds a member to the open map for each restriction. */
 void key_rights_write(struct writer *w, const struct rights *r);

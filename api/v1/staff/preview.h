@@ -7,6 +7,6 @@
 /* Writes `effects` and `needs_approval` if the outcome is a dry run's and has those figures. It may
  * read the balances of the player whom the preview concerns. Returns 0, or -1 with the problem
  * set. */
-int preview_write(struct exchange *x, struct slice player, const struct outcome *o);
+[[nodiscard]] int preview_write(struct exchange *x, struct slice player, const struct outcome *o);
 
 #endif

@@ -7,6 +7,6 @@
 
 /* Refuses a pending approval of x->shard whose key was disabled after the request, and has been
  * enabled again. Returns 0, or -1 with the problem. Changes nothing in the ledger. */
-int requester_check(struct exchange *x, const struct approval *approval);
+[[nodiscard]] int requester_check(struct exchange *x, const struct approval *approval);
 
 #endif

@@ -8,6 +8,6 @@
 /* Refuses, and names the rounds, if the player has an open round in which a bet has no result. The
  * rounds of a provider with `silent_losses` do not count. Reads the player's shard, and changes
  * nothing. Returns 0, or -1 with the problem. */
-int waiting_rounds_check(struct exchange *x, struct slice player);
+[[nodiscard]] int waiting_rounds_check(struct exchange *x, struct slice player);
 
 #endif

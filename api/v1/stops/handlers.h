@@ -5,12 +5,12 @@
 
 #include "api/request/exchange.h"
 
-int handle_currency(struct exchange *x);
-int handle_currency_create(struct exchange *x);
-int handle_currency_update(struct exchange *x);
-int handle_stop_set(struct exchange *x);
-int handle_stop_lift(struct exchange *x);
-int handle_stop_list(struct exchange *x);
-int handle_loss_list(struct exchange *x);
+[[nodiscard]] int handle_currency(struct exchange *x);
+[[nodiscard]] int handle_currency_create(struct exchange *x);
+[[nodiscard]] int handle_currency_update(struct exchange *x);
+[[nodiscard]] int handle_stop_set(struct exchange *x);
+[[nodiscard]] int handle_stop_lift(struct exchange *x);
+[[nodiscard]] int handle_stop_list(struct exchange *x);
+[[nodiscard]] int handle_loss_list(struct exchange *x);
 
 #endif

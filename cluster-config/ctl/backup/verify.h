@@ -10,6 +10,6 @@ struct archive_options archive_options_of(const struct ctl *ctl);
 
 /* Verifies the archive in `dir`, prints the ranges that can be restored, and returns the exit
  * code. */
-int archive_verify(struct ctl *ctl, const char *dir);
+[[nodiscard]] int archive_verify(struct ctl *ctl, const char *dir);
 
 #endif

@@ -20,7 +20,7 @@ struct cli_invocation {
 };
 
 /* Reorders argv and stores the options in `ctl`, which then borrows from argv. */
-int cli_parse(struct ctl *ctl, int argc, char **argv, struct cli_invocation *out);
+[[nodiscard]] int cli_parse(struct ctl *ctl, int argc, char **argv, struct cli_invocation *out);
 
 /* Prints the help of the commands that begin with `words`. Without words, a terminal gets an
  * overview, and anything else the whole help. */

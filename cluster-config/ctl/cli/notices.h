@@ -9,7 +9,8 @@
 
 /* ctl_call for a request that the server judges. Sends --seen, and prints any notices. If they stop
  * the request, a person at a terminal is asked whether to go on. Anyone else gets CTL_NOTICES. */
-int ctl_call_judged(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
+[[nodiscard]] int ctl_call_judged(struct ctl *ctl, const char *path, json_t *body,
+                                  struct ctl_reply *reply);
 
 /* Prints a response's notices on standard error. Without --json, it takes them out of the response,
  * and `seen` too unless a notice stops. */

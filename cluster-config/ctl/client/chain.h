@@ -34,7 +34,8 @@ struct chain_page {
 };
 
 /* Replaces the page, which is empty after an error. Other requests leave the page valid. */
-int chain_page_read(struct chain_page *page, struct ctl *ctl, struct chain_range range);
+[[nodiscard]] int chain_page_read(struct chain_page *page, struct ctl *ctl,
+                                  struct chain_range range);
 void chain_page_release(struct chain_page *page);
 
 struct ctl_chain {

@@ -53,7 +53,7 @@ bool ctl_is_problem(const struct ctl_reply *reply, const char *code);
 
 /* --- one transfer --- */
 
-int ctl_http_open(struct ctl *ctl); /* 0 or an exit code */
+[[nodiscard]] int ctl_http_open(struct ctl *ctl); /* 0 or an exit code */
 void ctl_http_close(struct ctl *ctl);
 
 enum ctl_try {
@@ -121,25 +121,27 @@ int ctl_exit_of_status(enum ctl_exits exits, int status);
 /* Repeats the request until --timeout while that can help. Takes over `body` (NULL: none). Returns
  * CTL_OK with a 2xx reply, or another exit code after printing the error. The caller releases the
  * reply either way. */
-int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
-             struct ctl_reply *reply);
+[[nodiscard]] int ctl_send(struct ctl *ctl, const char *method, const char *path, json_t *body,
+                           struct ctl_reply *reply);
 
 /* Like ctl_send, for a body that is JSON text already. Borrows `body`. */
-int ctl_send_text(struct ctl *ctl, const char *method, const char *path, const char *body,
-                  struct ctl_reply *reply);
+[[nodiscard]] int ctl_send_text(struct ctl *ctl, const char *method, const char *path,
+                                const char *body, struct ctl_reply *reply);
 
 /* Like ctl_send: a GET if `body` is NULL, and a POST otherwise. */
-int ctl_call(struct ctl *ctl, const char *path, json_t *body, struct ctl_reply *reply);
+[[nodiscard]] int ctl_call(struct ctl *ctl, const char *path, json_t *body,
+                           struct ctl_reply *reply);
 
 /* ctl_send for a caller that does not read the reply. */
-int ctl_submit(struct ctl *ctl, const char *method, const char *path, json_t *body);
+[[nodiscard]] int ctl_submit(struct ctl *ctl, const char *method, const char *path, json_t *body);
 
 /* A GET that returns CTL_OK for any final response, and leaves its status to the caller. */
-int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
+[[nodiscard]] int ctl_look(struct ctl *ctl, const char *path, struct ctl_reply *reply);
 
 /* Sends a read or a dry run that the command can do without. Tries each endpoint at most once, and
  * prints no error. Returns the response's status, or 0 if no response was final. `body` is JSON
  * text to post, or NULL for a GET. */
-int ctl_consult(struct ctl *ctl, const char *path, const char *body, struct ctl_reply *reply);
+[[nodiscard]] int ctl_consult(struct ctl *ctl, const char *path, const char *body,
+                              struct ctl_reply *reply);
 
 #endif

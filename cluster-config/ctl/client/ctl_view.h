@@ -43,7 +43,7 @@ bool ctl_view_behind(const struct ctl_view *v, json_int_t id);
  * entries behind, and no node is sending it a snapshot. */
 bool ctl_view_near(const struct ctl_view *v, json_int_t id);
 /* Prints the members as a table, or as JSON. Returns an exit code. */
-int ctl_members_show(struct ctl *ctl);
+[[nodiscard]] int ctl_members_show(struct ctl *ctl);
 
 /* Parses a node id from the command line. Returns CTL_OK, or CTL_USAGE after printing the error. */
 int ctl_node_id(const char *text, json_int_t *id);

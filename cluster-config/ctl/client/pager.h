@@ -34,6 +34,6 @@ int ctl_pager_end(struct ctl_pager *p);
 
 /* Collects every page into *all, without `next`, and ends the pager. After an error *all holds the
  * last response. The caller releases it either way. */
-int ctl_pager_all(struct ctl *ctl, struct ctl_pager *p, struct ctl_reply *all);
+[[nodiscard]] int ctl_pager_all(struct ctl *ctl, struct ctl_pager *p, struct ctl_reply *all);
 
 #endif

@@ -13,10 +13,11 @@ int ctl_finish_rows(const struct ctl *ctl, int rc, struct ctl_reply *reply, cons
                     const char *const *columns);
 
 /* ctl_send, then ctl_finish. Takes over `body` (NULL: none). */
-int ctl_send_and_show(struct ctl *ctl, const char *method, const char *path, json_t *body);
+[[nodiscard]] int ctl_send_and_show(struct ctl *ctl, const char *method, const char *path,
+                                    json_t *body);
 
 /* Reads and shows every page of a list whose cursor is `after`. */
-int ctl_show_pages(struct ctl *ctl, const char *path, const char *member,
-                   const char *const *columns);
+[[nodiscard]] int ctl_show_pages(struct ctl *ctl, const char *path, const char *member,
+                                 const char *const *columns);
 
 #endif

@@ -11,23 +11,24 @@
 
 /* Sends one request to FOLDER/ID, and prints the response. Takes ownership of `body`, which may be
  * NULL. */
-int ctl_named_call(struct ctl *ctl, const char *method, const char *folder, const char *id,
-                   json_t *body);
+[[nodiscard]] int ctl_named_call(struct ctl *ctl, const char *method, const char *folder,
+                                 const char *id, json_t *body);
 
-int ctl_set_disabled(struct ctl *ctl, const char *folder, const char *id, bool disabled);
+[[nodiscard]] int ctl_set_disabled(struct ctl *ctl, const char *folder, const char *id,
+                                   bool disabled);
 
 /* Posts `body`, takes ownership of it, and prints the new object. If the object already exists, and
  * either --if-missing was given or an earlier attempt may have created it, sets *there and returns
  * CTL_OK. The caller must then check the existing object. */
-int ctl_create(struct ctl *ctl, const char *path, json_t *body, bool *there);
+[[nodiscard]] int ctl_create(struct ctl *ctl, const char *path, json_t *body, bool *there);
 
 /* Reads FOLDER/ID into *reply, which the caller releases. `missing` names the expected kind of
  * object, such as "player", for the error if the id belongs to another kind. */
-int ctl_look_at(struct ctl *ctl, const char *folder, const char *id, const char *missing,
-                struct ctl_reply *reply);
+[[nodiscard]] int ctl_look_at(struct ctl *ctl, const char *folder, const char *id,
+                              const char *missing, struct ctl_reply *reply);
 
 /* Reports that the object in *reply already exists as it was asked for. */
-int ctl_already_there(struct ctl *ctl, struct ctl_reply *reply);
+[[nodiscard]] int ctl_already_there(struct ctl *ctl, struct ctl_reply *reply);
 
 bool ctl_member_is(const struct ctl_reply *reply, const char *name, const char *wanted);
 

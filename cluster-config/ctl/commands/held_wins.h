@@ -10,6 +10,6 @@
 
 /* Prints rows of GET /v1/held-wins as a table. Each row of `wins` for which a settle is found gets
  * the member `settle`. The search takes up to three requests a row. Returns an exit code. */
-int ctl_show_held_wins(struct ctl *ctl, const json_t *wins);
+[[nodiscard]] int ctl_show_held_wins(struct ctl *ctl, const json_t *wins);
 
 #endif

@@ -6,7 +6,7 @@
 
 /* Prints a page of the list `member` at `path`, filtered by the command's options; with
  * --format csv, all of it. `columns` ends with NULL. Returns an exit code. */
-int ctl_search_list(struct ctl *ctl, const char *path, const char *member,
-                    const char *const *columns);
+[[nodiscard]] int ctl_search_list(struct ctl *ctl, const char *path, const char *member,
+                                  const char *const *columns);
 
 #endif

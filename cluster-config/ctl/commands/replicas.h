@@ -5,6 +5,6 @@
 #include "cluster-config/ctl/base/ctl.h"
 
 /* Prints the result and returns an exit code. The endpoints must include every member. */
-int ctl_verify_replicas(struct ctl *ctl);
+[[nodiscard]] int ctl_verify_replicas(struct ctl *ctl);
 
 #endif

@@ -18,7 +18,7 @@ struct test_player {
 
 /* Takes --player and --currency. The defaults are a temporary player and a currency that
  * `principal`, the provider or gateway, may use. Call test_player_close even after a failure. */
-int test_player_open(struct test_player *p, struct ctl *ctl, const json_t *principal);
+[[nodiscard]] int test_player_open(struct test_player *p, struct ctl *ctl, const json_t *principal);
 
 /* Opens a session. Funds a temporary player; any other must have enough money. */
 int test_player_launch(struct test_player *p, const char *provider);

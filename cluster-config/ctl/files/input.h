@@ -38,7 +38,8 @@ struct input_advice {
 /* Refuses a table that has unread columns (unread.h) or another deferred cause, after printing a
  * line for each cause. Also prints which lines were skipped as a title. Call it before reading
  * rows. `required` is as in csv_unread_scan. Returns 0, or -1 with the fault set. */
-int input_check(struct csv_table *t, int required, struct input_advice advice, struct fault *fault);
+[[nodiscard]] int input_check(struct csv_table *t, int required, struct input_advice advice,
+                              struct fault *fault);
 
 /* Ends a refusal with the command line, to which it adds the options of the causes. Prints nothing
  * if no cause has an option. `command` is its name, and `args` are its other words. */

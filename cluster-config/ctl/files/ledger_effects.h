@@ -20,8 +20,8 @@ struct ledger_effects {
 };
 
 /* Takes the next entry of each ledger, or NULL for a ledger that has ended. 0 or -1. */
-int ledger_effects_add(struct ledger_effects *e, const struct value *told,
-                       const struct value *booked, struct fault *fault);
+[[nodiscard]] int ledger_effects_add(struct ledger_effects *e, const struct value *told,
+                                     const struct value *booked, struct fault *fault);
 
 /* Returns a new array of the differences, or NULL. Those of told transactions come first, and each
  * part is in its ledger's order. Call it once, after the last entries. */

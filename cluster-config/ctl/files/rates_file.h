@@ -28,7 +28,7 @@ struct file_rates {
 };
 
 /* Borrows a seekable CSV file. Returns 0, or -1 with the fault set. */
-int rates_file_read(FILE *file, struct rates_options options, struct file_rates *out,
-                    struct fault *fault);
+[[nodiscard]] int rates_file_read(FILE *file, struct rates_options options, struct file_rates *out,
+                                  struct fault *fault);
 
 #endif

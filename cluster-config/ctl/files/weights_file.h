@@ -25,7 +25,7 @@ struct weights_options {
 
 /* Appends the rules of a borrowed, seekable CSV file, up to WEIGHT_RULES_MAX in all. Returns 0, or
  * -1 with the fault set. */
-int weights_file_read(FILE *file, struct weights_options options, json_t *rules,
-                      struct fault *fault);
+[[nodiscard]] int weights_file_read(FILE *file, struct weights_options options, json_t *rules,
+                                    struct fault *fault);
 
 #endif

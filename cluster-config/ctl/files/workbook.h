@@ -14,8 +14,8 @@ struct workbook_options {
 
 /* Writes one sheet to `csv`, and the ids that a number format changes to `formatted`. 0 or -1;
  * after 0 the fault holds a notice for the user, or is empty. */
-int workbook_convert(FILE *book, struct workbook_options options, FILE *csv, FILE *formatted,
-                     struct fault *fault);
+[[nodiscard]] int workbook_convert(FILE *book, struct workbook_options options, FILE *csv,
+                                   FILE *formatted, struct fault *fault);
 
 /* A cell that displays another id than the number that it stores, as 000123 does for 123. */
 struct formatted_id {

@@ -22,8 +22,8 @@ struct signer {
 };
 
 /* 0, or -1 and the fault. Call signer_close in either case. */
-int signer_open(struct signer *s, enum signer_scheme scheme, const char *credential,
-                struct fault *fault);
+[[nodiscard]] int signer_open(struct signer *s, enum signer_scheme scheme, const char *credential,
+                              struct fault *fault);
 void signer_close(struct signer *s);
 
 /* With `corrupt`, the signature is well-formed but wrong. It is empty if OpenSSL fails. */

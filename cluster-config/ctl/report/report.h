@@ -6,9 +6,9 @@
 
 /* Downloads `path` into a regular file from any node that serves reports, and rewinds the file.
  * Waits beyond --timeout for as long as a node makes progress with indexing. */
-int ctl_report_fetch(struct ctl *ctl, const char *path, int fd);
+[[nodiscard]] int ctl_report_fetch(struct ctl *ctl, const char *path, int fd);
 
 /* Prints one page of a report as a table. */
-int ctl_report_show(struct ctl *ctl, const json_t *page);
+[[nodiscard]] int ctl_report_show(struct ctl *ctl, const json_t *page);
 
 #endif

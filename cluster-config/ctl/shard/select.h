@@ -10,7 +10,8 @@
  *     shards. With --replicas, a command addresses nodes whatever its row says.
  *   - If a command runs for each shard, the result is the first failure. With --verify and no
  *     --shard, a command runs for each shard whatever its row says. */
-int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args, int n_args);
+[[nodiscard]] int ctl_run_on_shards(struct ctl *ctl, const struct ctl_command *command, char **args,
+                                    int n_args);
 
 /* CTL_UNKNOWN if a catalogue change's response lists a shard that has not applied it. */
 int ctl_shard_check_applied(const json_t *response);

@@ -51,8 +51,8 @@ typedef int obsolete_fn(const struct state *s, const struct command *operation,
 
 /* QUERY_APPROVALS, which shows a pending approval of an obsolete operation as superseded. The
  * payload is appended to `out`. 0, or -1 if the replica is broken. */
-int query_approvals(struct state *s, const struct query *q, obsolete_fn *is_obsolete,
-                    struct bytes *out, struct answer *a, struct fault *fault);
+[[nodiscard]] int query_approvals(struct state *s, const struct query *q, obsolete_fn *is_obsolete,
+                                  struct bytes *out, struct answer *a, struct fault *fault);
 
 /* The number of approvals that have ever been requested on this shard. */
 uint64_t approval_count(const struct state *s);

@@ -27,28 +27,32 @@ struct approval_queue {
 };
 
 /* Returns 0 or -1. Every number up to the queue's `last` exists, so a missing row is damage. */
-int state_approval(const struct state *s, uint64_t number, struct approval *a, struct fault *fault);
-int state_approval_by_id(const struct state *s, struct slice id, struct approval *a,
-                         struct fault *fault);
-int state_approval_by_name(const struct state *s, const uint8_t name[HASH_BYTES],
-                           struct approval *a, struct fault *fault);
+[[nodiscard]] int state_approval(const struct state *s, uint64_t number, struct approval *a,
+                                 struct fault *fault);
+[[nodiscard]] int state_approval_by_id(const struct state *s, struct slice id, struct approval *a,
+                                       struct fault *fault);
+[[nodiscard]] int state_approval_by_name(const struct state *s, const uint8_t name[HASH_BYTES],
+                                         struct approval *a, struct fault *fault);
 /* *a may borrow from the row that this call replaces. Its slices are then invalid afterwards. */
 void state_put_approval(struct state *s, const struct approval *a);
 void state_name_approval(struct state *s, const uint8_t name[HASH_BYTES], uint64_t number);
 
 /* 0 or -1. */
-int state_approval_queue(const struct state *s, struct approval_queue *queue, struct fault *fault);
+[[nodiscard]] int state_approval_queue(const struct state *s, struct approval_queue *queue,
+                                       struct fault *fault);
 void state_put_approval_queue(struct state *s, const struct approval_queue *queue);
 
 /* Finds a pending approval whose operation would confirm the player's withdrawal `id`. */
-int state_waiting_confirmation(const struct state *s, struct slice player, struct slice id,
-                               struct approval *a, struct fault *fault);
+[[nodiscard]] int state_waiting_confirmation(const struct state *s, struct slice player,
+                                             struct slice id, struct approval *a,
+                                             struct fault *fault);
 
 /* Reads how much of its allowance the principal has used on this shard, on the current UTC day of
  * ledger time. Usage on other shards does not count. Each day has its own row, so a day to which a
  * clock reset returns keeps its usage. Returns 0 or -1. */
-int state_allowance_used(const struct state *s, struct slice principal, struct slice currency,
-                         int64_t *used_minor, struct fault *fault);
+[[nodiscard]] int state_allowance_used(const struct state *s, struct slice principal,
+                                       struct slice currency, int64_t *used_minor,
+                                       struct fault *fault);
 void state_put_allowance_used(struct state *s, struct slice principal, struct slice currency,
                               int64_t used_minor);
 

@@ -19,7 +19,7 @@ rule_fn rules_note_erase;
 void notes_erase_all(struct state *s, struct slice player, bool keeps_compliance);
 
 /* QUERY_NOTES. The payload is appended to `out`. 0, or -1 if the replica is broken. */
-int query_notes(const struct state *s, const struct query *q, struct bytes *out, struct answer *a,
-                struct fault *fault);
+[[nodiscard]] int query_notes(const struct state *s, const struct query *q, struct bytes *out,
+                              struct answer *a, struct fault *fault);
 
 #endif

@@ -13,14 +13,14 @@
 #include "statemachine/types/staff/note.h"
 
 /* *book is zero for a player without notes. */
-int state_notebook(const struct state *s, struct slice player, struct notebook *book,
-                   struct fault *fault);
+[[nodiscard]] int state_notebook(const struct state *s, struct slice player, struct notebook *book,
+                                 struct fault *fault);
 
 /* `number` is from 1 to the notebook's count. Returns 1 or -1: a missing row is damage. */
-int state_note_at(const struct state *s, struct slice player, uint32_t number, struct note *note,
-                  struct fault *fault);
-int state_note(const struct state *s, struct slice player, struct slice id, struct note *note,
-               struct fault *fault);
+[[nodiscard]] int state_note_at(const struct state *s, struct slice player, uint32_t number,
+                                struct note *note, struct fault *fault);
+[[nodiscard]] int state_note(const struct state *s, struct slice player, struct slice id,
+                             struct note *note, struct fault *fault);
 
 /* Replaces a note that exists. */
 void state_put_note(struct state *s, struct slice player, const struct note *note);

@@ -41,8 +41,8 @@ struct terms rules_terms_of_update(const struct state *s, const struct command *
 bool rules_allows_wagering(const struct state *s, struct slice player, uint32_t wagering);
 
 /* TABLE_RULE_SET has each set under its id. Return values and borrowing are as in state.h. */
-int state_rule_set(const struct state *s, struct slice id, struct rule_set *set,
-                   struct fault *fault);
+[[nodiscard]] int state_rule_set(const struct state *s, struct slice id, struct rule_set *set,
+                                 struct fault *fault);
 void state_put_rule_set(struct state *s, struct slice id, const struct rule_set *set);
 
 #endif

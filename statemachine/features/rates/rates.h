@@ -12,7 +12,7 @@
 rule_fn rules_rates_set;
 
 /* QUERY_RATES. The payload replaces the contents of `out`. 0, or -1 if the store has failed. */
-int query_rates(const struct state *s, const struct query *q, struct bytes *out, struct answer *a,
-                struct fault *fault);
+[[nodiscard]] int query_rates(const struct state *s, const struct query *q, struct bytes *out,
+                              struct answer *a, struct fault *fault);
 
 #endif

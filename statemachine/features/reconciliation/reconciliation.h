@@ -19,7 +19,7 @@ rule_fn rules_reconciliation_step;
 rule_fn rules_reconciliation_resolve;
 
 /* QUERY_RECONCILIATIONS. The payload is appended to `out`. 0, or -1 if the replica is broken. */
-int query_reconciliations(struct state *s, const struct query *q, struct bytes *out,
-                          struct answer *a, struct fault *fault);
+[[nodiscard]] int query_reconciliations(struct state *s, const struct query *q, struct bytes *out,
+                                        struct answer *a, struct fault *fault);
 
 #endif

@@ -28,8 +28,8 @@ void rules_while_reopening(rule_fn *rule, struct state *s, const struct command 
 
 /* QUERY_REOPENING and QUERY_WAIVED. The payload is appended to `out`. 0, or -1 if the replica is
  * broken. */
-int query_reopening(struct state *s, const struct query *q, struct bytes *out, struct answer *a,
-                    struct fault *fault);
+[[nodiscard]] int query_reopening(struct state *s, const struct query *q, struct bytes *out,
+                                  struct answer *a, struct fault *fault);
 
 /* Whether the query would show a game a balance that lacks the lost transactions. */
 bool query_must_wait(const struct state *s, const struct query *q);

@@ -36,28 +36,29 @@ struct waived {
 void state_put_reopening(struct state *s);
 
 /* `number` is from 1 to s->reopening.listed. 0 or -1. */
-int state_rejection(const struct state *s, uint64_t number, struct rejection *r,
-                    struct fault *fault);
+[[nodiscard]] int state_rejection(const struct state *s, uint64_t number, struct rejection *r,
+                                  struct fault *fault);
 /* Finds the number of the unresolved rejection that has this name. */
-int state_find_rejection(const struct state *s, const struct rejection_name *name, uint64_t *number,
-                         struct fault *fault);
+[[nodiscard]] int state_find_rejection(const struct state *s, const struct rejection_name *name,
+                                       uint64_t *number, struct fault *fault);
 /* Gives a rejection one more name. */
 void state_name_rejection(struct state *s, const struct rejection_name *name, uint64_t number);
 /* Lists or updates a rejection, or notes that the list is full. 0 or -1. */
-int state_add_rejection(struct state *s, const struct rejection_name *name,
-                        const struct rejection *r, struct fault *fault);
+[[nodiscard]] int state_add_rejection(struct state *s, const struct rejection_name *name,
+                                      const struct rejection *r, struct fault *fault);
 /* Marks the rejection with this name as resolved, if there is one. Returns 0 or -1. */
-int state_resolve_rejection(struct state *s, const struct rejection_name *name,
-                            struct fault *fault);
+[[nodiscard]] int state_resolve_rejection(struct state *s, const struct rejection_name *name,
+                                          struct fault *fault);
 
 void state_put_waived(struct state *s, struct waived waived);
 /* Reads up to `most` waived checks, from record `from_seq` on. Returns their number, or
  * -1. */
-int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out, unsigned most,
-                      struct fault *fault);
+[[nodiscard]] int state_list_waived(const struct state *s, uint64_t from_seq, struct waived *out,
+                                    unsigned most, struct fault *fault);
 
 /* Whether resend_note_player has found the player active since the cluster closed: 1, 0 or -1. */
-int state_was_unrestricted(const struct state *s, struct slice player, struct fault *fault);
+[[nodiscard]] int state_was_unrestricted(const struct state *s, struct slice player,
+                                         struct fault *fault);
 void state_put_unrestricted(struct state *s, struct slice player);
 
 #endif

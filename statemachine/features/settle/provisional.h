@@ -51,14 +51,16 @@ struct settle {
 /* What the deferred reversals leave unpaid. */
 int64_t settle_deferred_minor(const struct settle *settle);
 
-int state_settle(const struct state *s, uint64_t seq, struct settle *settle, struct fault *fault);
+[[nodiscard]] int state_settle(const struct state *s, uint64_t seq, struct settle *settle,
+                               struct fault *fault);
 /* Writes the fields from previous_seq on. */
 void state_put_settle(struct state *s, const struct settle *settle);
 
 /* Sets *minor to the amount that is held for review of an applied entry that has not been reversed.
  * A held settle shrinks as wins replace it. */
-int state_held_minor(const struct state *s, const struct record *r, const struct transaction *row,
-                     int64_t *minor, struct fault *fault);
+[[nodiscard]] int state_held_minor(const struct state *s, const struct record *r,
+                                   const struct transaction *row, int64_t *minor,
+                                   struct fault *fault);
 
 /* The settles of one provider, player and currency. */
 struct settles {
@@ -73,20 +75,21 @@ struct settles {
 /* The next functions take the provider, player and currency from the record. state_settles reads
  * the counts of the settles of one amount, or of all settles with SETTLES_ALL. It returns 1, 0 or
  * -1. */
-int state_settles(const struct state *s, const struct record *r, int64_t amount_minor,
-                  struct settles *settles, struct fault *fault);
+[[nodiscard]] int state_settles(const struct state *s, const struct record *r, int64_t amount_minor,
+                                struct settles *settles, struct fault *fault);
 /* Enters `r`, which is about to be appended to the ledger, as an open settle. */
-int state_add_settle(struct state *s, const struct record *r, uint64_t bonus_leg,
-                     struct fault *fault);
+[[nodiscard]] int state_add_settle(struct state *s, const struct record *r, uint64_t bonus_leg,
+                                   struct fault *fault);
 /* Updates the counts for a settle that has changed from `before` to `after`. */
-int state_recount_settle(struct state *s, const struct record *settle, struct provisional before,
-                         struct provisional after, struct fault *fault);
+[[nodiscard]] int state_recount_settle(struct state *s, const struct record *settle,
+                                       struct provisional before, struct provisional after,
+                                       struct fault *fault);
 /* The newest credit that may be the money of this settle, or 0. */
-int state_last_unmatched(const struct state *s, const struct record *settle, uint64_t *seq,
-                         struct fault *fault);
+[[nodiscard]] int state_last_unmatched(const struct state *s, const struct record *settle,
+                                       uint64_t *seq, struct fault *fault);
 /* Notes that record `seq` may be the money of these settles. Writes nothing if there have never
  * been any. */
-int state_note_unmatched(struct state *s, const struct record *r, uint64_t seq,
-                         int64_t amount_minor, struct fault *fault);
+[[nodiscard]] int state_note_unmatched(struct state *s, const struct record *r, uint64_t seq,
+                                       int64_t amount_minor, struct fault *fault);
 
 #endif

@@ -41,8 +41,8 @@ int csv_defer(const struct csv_table *t, const struct fault *fault, const char *
 /* Defers a cause for each unread column (unread.h), and rewinds the table. `required` is as in
  * csv_unread_scan. `fields` is NULL, or has for each column the field to advise, or NULL. Returns
  * the number of such columns, or -1 with the fault set. */
-int csv_defer_unread(struct csv_table *t, int required, const char *const *fields,
-                     struct fault *fault);
+[[nodiscard]] int csv_defer_unread(struct csv_table *t, int required, const char *const *fields,
+                                   struct fault *fault);
 
 /* Reads all amounts and dates, so that the causes have each option that those need. With
  * `lacks_unit`, a header such as amount_cents is a cause too. Leaves the table at its end. */

@@ -21,11 +21,11 @@ struct csv_field {
 
 /* Sets `n` columns, each to a position or CSV_NO_COLUMN, and marks them as used. It does so even
  * after an error. */
-int csv_fields_find(struct csv_table *t, const struct csv_field *fields, int n, int *columns,
-                    struct fault *fault);
+[[nodiscard]] int csv_fields_find(struct csv_table *t, const struct csv_field *fields, int n,
+                                  int *columns, struct fault *fault);
 
 /* Refuses a required or mapped field without a column, and a field whose rivals differ. */
-int csv_fields_check(struct csv_table *t, const struct csv_field *fields, int n, const int *columns,
-                     struct fault *fault);
+[[nodiscard]] int csv_fields_check(struct csv_table *t, const struct csv_field *fields, int n,
+                                   const int *columns, struct fault *fault);
 
 #endif

@@ -25,9 +25,9 @@ bool csv_is_rule(const struct csv_row *row);
  * it. That cause is deferred (causes.h). Sets t->n_titles. If a section
  * begins above the header, this also sets t->header.line to that section's, and the caller must
  * read the header again. */
-int csv_check_above(struct csv_table *t, struct fault *fault);
+[[nodiscard]] int csv_check_above(struct csv_table *t, struct fault *fault);
 
 /* Fails if the current row, which does not repeat the header, is a header too. */
-int csv_check_below(const struct csv_table *t, struct fault *fault);
+[[nodiscard]] int csv_check_below(const struct csv_table *t, struct fault *fault);
 
 #endif

@@ -35,11 +35,11 @@ void csv_reader_close(struct csv_reader *r); /* accepts NULL */
  * - Without one, a file that is not valid UTF-8 is refused.
  * *provisional is then an encoding in which every byte can be read, or NULL if no option helps. The
  * last character may be cut off, because a preview gets only the start of a file. */
-int csv_check_encoding(FILE *file, const char *encoding, const char **provisional,
-                       struct fault *fault);
+[[nodiscard]] int csv_check_encoding(FILE *file, const char *encoding, const char **provisional,
+                                     struct fault *fault);
 
 /* Skips empty rows. Returns 1, 0 at the end, or -1, after which the reader can only be closed. */
-int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fault);
+[[nodiscard]] int csv_reader_next(struct csv_reader *r, struct csv_row *row, struct fault *fault);
 
 /* Whether the reader has failed at a row of more than CSV_COLUMNS_MAX cells. */
 bool csv_reader_is_too_wide(const struct csv_reader *r);

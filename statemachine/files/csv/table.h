@@ -95,14 +95,14 @@ struct csv_table {
 };
 
 /* Borrows a seekable file. Close the table whether or not this succeeds. */
-int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *options,
-                   struct fault *fault);
+[[nodiscard]] int csv_table_open(struct csv_table *t, FILE *file, const struct csv_options *options,
+                                 struct fault *fault);
 void csv_table_close(struct csv_table *t);
-int csv_table_rewind(struct csv_table *t, struct fault *fault);
+[[nodiscard]] int csv_table_rewind(struct csv_table *t, struct fault *fault);
 
 /* Reads a data row into t->row, skipping empty rows and repeated headers. Returns 1, 0 at the end,
  * or -1 if the rest of the file cannot be read, as below a header that differs from the first. */
-int csv_table_next(struct csv_table *t, struct fault *fault);
+[[nodiscard]] int csv_table_next(struct csv_table *t, struct fault *fault);
 
 static inline bool csv_begins_section(const struct csv_table *t, const struct csv_row *row)
 {
@@ -113,7 +113,7 @@ static inline bool csv_begins_section(const struct csv_table *t, const struct cs
 /* Fails if the current row has too few cells and no line end, unless an earlier row
  * was short too. A file that was cut in a row's last cell, or between two rows, passes. Call it
  * only for a row of data, because a footer may be short. */
-int csv_check_complete(const struct csv_table *t, struct fault *fault);
+[[nodiscard]] int csv_check_complete(const struct csv_table *t, struct fault *fault);
 
 /* Whether the option `ignore` names the column, which may be CSV_NO_COLUMN. */
 static inline bool csv_is_dropped(const struct csv_table *t, int column)
@@ -126,8 +126,8 @@ int csv_table_find_dropped(const struct csv_table *t, const char *names);
 
 /* Fails if the column `dropped` has a value in the current row, and the caller has taken a
  * different value, `taken`, for that field. The two are compared as csv_name_in compares names. */
-int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken,
-                      struct fault *fault);
+[[nodiscard]] int csv_check_dropped(const struct csv_table *t, int dropped, struct slice taken,
+                                    struct fault *fault);
 
 /* True if `name` is one of `names`, which are separated by '|'. ASCII case, spaces and punctuation
  * are ignored. */
@@ -137,23 +137,24 @@ bool csv_same_name(struct slice a, struct slice b); /* likewise for one name */
 /* Finds the column of the first of `names` that the header has, or CSV_NO_COLUMN. It passes over
  * mapped columns. Fails if two columns have that name. "column 3" is a position, unless a header
  * has that name. */
-int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
-                         struct fault *fault);
+[[nodiscard]] int csv_table_find_first(const struct csv_table *t, const char *names, int *column,
+                                       struct fault *fault);
 
 /* Likewise, but finds a mapped column too. */
-int csv_table_find_any(const struct csv_table *t, const char *names, int *column,
-                       struct fault *fault);
+[[nodiscard]] int csv_table_find_any(const struct csv_table *t, const char *names, int *column,
+                                     struct fault *fault);
 
 /* Finds the column that the user has named for a field, and marks it as mapped. Call it
  * for all such columns before finding the others. */
-int csv_table_map(struct csv_table *t, const char *names, int *column, struct fault *fault);
+[[nodiscard]] int csv_table_map(struct csv_table *t, const char *names, int *column,
+                                struct fault *fault);
 
 /* Fails if a rival, which is another column with one of `names` that is not ignored or used, has a
  * value that differs from that of `column` in some row. The error advises `option`, and is
  * deferred (causes.h). If there is a rival, this reads rows and then rewinds the table. A rival
  * that never differs counts as used. */
-int csv_table_check_rivals(struct csv_table *t, int column, const char *names, const char *option,
-                           struct fault *fault);
+[[nodiscard]] int csv_table_check_rivals(struct csv_table *t, int column, const char *names,
+                                         const char *option, struct fault *fault);
 
 /* Marks a column, or CSV_NO_COLUMN, as serving a field, so that it is neither unread nor a rival.
  */
@@ -176,14 +177,16 @@ bool csv_has_own_value(const struct csv_table *t, int column);
  * Rejects an id in scientific notation, such as 1.23E+17. It also rejects a workbook's line break,
  * except in the label of a total. With `literal_ids`, only line breaks are checked, and nothing is
  * removed. */
-int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fault);
+[[nodiscard]] int csv_id(struct csv_table *t, int column, struct slice *out, struct fault *fault);
 
 /* (values.c) `scale` is the currency's, or NANOS_SCALE if that is not known. */
-int csv_amount(struct csv_table *t, int column, struct slice currency, int scale, nanos *out,
-               struct fault *fault);
+[[nodiscard]] int csv_amount(struct csv_table *t, int column, struct slice currency, int scale,
+                             nanos *out, struct fault *fault);
 /* Reads `text`, which is the cell without a unit that the caller has removed, as an amount. */
-int csv_number(struct csv_table *t, int column, struct slice text, nanos *out, struct fault *fault);
-int csv_date(struct csv_table *t, int column, struct csv_date *out, struct fault *fault);
+[[nodiscard]] int csv_number(struct csv_table *t, int column, struct slice text, nanos *out,
+                             struct fault *fault);
+[[nodiscard]] int csv_date(struct csv_table *t, int column, struct csv_date *out,
+                           struct fault *fault);
 
 /* Recognizes a row of totals. Returns the column of the row's first own value if that value is a
  * label such as "Total", and otherwise CSV_NO_COLUMN. A value in a dropped column does not hide a
@@ -197,7 +200,7 @@ bool csv_is_total_word(struct slice text);
 bool csv_has_total_word(struct slice text);
 
 /* Fails if the cell is a spreadsheet's error, such as #REF!. */
-int csv_check_formula(const struct csv_table *t, int column, struct fault *fault);
+[[nodiscard]] int csv_check_formula(const struct csv_table *t, int column, struct fault *fault);
 
 /* Sets "line 3, column amount: 'x' " followed by the message. Returns -1. */
 int csv_cell_error(const struct csv_table *t, int column, struct fault *fault, const char *format,

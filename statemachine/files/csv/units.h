@@ -32,7 +32,8 @@ bool csv_names_minor_unit(struct slice header);
 
 /* Like csv_amount, but converts minor units. If the user has named no unit and `scale` is above 0,
  * it refuses a nonzero amount under a header such as amount_cents. 0, or -1 with the fault set. */
-int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit, struct slice currency,
-                       int scale, nanos *out, struct fault *fault);
+[[nodiscard]] int csv_amount_in_unit(struct csv_table *t, int column, struct csv_unit unit,
+                                     struct slice currency, int scale, nanos *out,
+                                     struct fault *fault);
 
 #endif

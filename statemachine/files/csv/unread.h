@@ -26,7 +26,8 @@ void csv_unread_add_cell(struct csv_unread *u, const struct csv_table *t, int co
 /* Adds all rows, and rewinds the table. Reads nothing if every column is used or ignored. Each row
  * of data fills the column `required`, so in any other row the label of a total is no value.
  * Returns 0, or -1 with the fault set. */
-int csv_unread_scan(struct csv_unread *u, struct csv_table *t, int required, struct fault *fault);
+[[nodiscard]] int csv_unread_scan(struct csv_unread *u, struct csv_table *t, int required,
+                                  struct fault *fault);
 
 /* Writes the name by which an option finds the column: its header, or else a position such as
  * "column 3". The name is printable, and can stand between a shell's single quotes. Returns

@@ -22,8 +22,8 @@ struct stray {
     bool retired;
 };
 
-int state_sealed_stray(const struct state *s, struct slice player, struct stray *stray,
-                       struct fault *fault);
+[[nodiscard]] int state_sealed_stray(const struct state *s, struct slice player,
+                                     struct stray *stray, struct fault *fault);
 void state_put_sealed_stray(struct state *s, struct slice player, struct stray stray);
 
 /* What an owner has done with an item of a stray. Values are stored. */
@@ -36,17 +36,18 @@ enum merge_progress {
 };
 
 /* An enum merge_progress, or -1. */
-int state_merge_progress(const struct state *s, struct slice digest, struct fault *fault);
+[[nodiscard]] int state_merge_progress(const struct state *s, struct slice digest,
+                                       struct fault *fault);
 void state_put_merge_progress(struct state *s, struct slice digest, enum merge_progress progress);
 /* Returns 1 if a merge has ever suspended the player as an owner. Otherwise *status is zero. */
-int state_merge_status(const struct state *s, struct slice player, struct merge_status *status,
-                       struct fault *fault);
+[[nodiscard]] int state_merge_status(const struct state *s, struct slice player,
+                                     struct merge_status *status, struct fault *fault);
 void state_put_merge_status(struct state *s, struct slice player,
                             const struct merge_status *status);
 /* Appends the name of the first player after `after` who has a merge status, if there is one.
  * Returns 0 or -1. */
-int state_next_merged(const struct state *s, struct slice after, struct bytes *player,
-                      struct fault *fault);
+[[nodiscard]] int state_next_merged(const struct state *s, struct slice after, struct bytes *player,
+                                    struct fault *fault);
 
 /* A stray's record whose postings the owner's books rely on. */
 struct counted_item {
@@ -55,14 +56,14 @@ struct counted_item {
     struct slice item;
 };
 
-int state_counted(const struct state *s, struct slice player, struct slice digest,
-                  struct counted_item *counted, struct fault *fault);
+[[nodiscard]] int state_counted(const struct state *s, struct slice player, struct slice digest,
+                                struct counted_item *counted, struct fault *fault);
 void state_put_counted(struct state *s, struct slice player, struct slice digest,
                        struct counted_item counted);
 /* Appends the digests of up to `most` of the player's counted items, beginning after the digest
  * `after`, which may be empty. Returns 0 or -1. */
-int state_list_counted(const struct state *s, struct slice player, struct slice after, size_t most,
-                       struct bytes *digests, struct fault *fault);
+[[nodiscard]] int state_list_counted(const struct state *s, struct slice player, struct slice after,
+                                     size_t most, struct bytes *digests, struct fault *fault);
 
 /* A decision of staff that has moved money, or has accepted a free bet. A stray's payout that the
  * owner has booked as a correction is stored in the same way. */
@@ -80,23 +81,24 @@ static inline bool decided_stands(struct decided decided)
 }
 
 /* `name` has HASH_BYTES. */
-int state_decided(const struct state *s, const uint8_t *name, struct decided *decided,
-                  struct fault *fault);
+[[nodiscard]] int state_decided(const struct state *s, const uint8_t *name, struct decided *decided,
+                                struct fault *fault);
 void state_put_decided(struct state *s, const uint8_t *name, struct decided decided);
 /* Finds the decision whose correction is record `seq`. *decided is zero if there is none. */
-int state_decided_by(const struct state *s, uint64_t seq, struct decided *decided,
-                     struct fault *fault);
+[[nodiscard]] int state_decided_by(const struct state *s, uint64_t seq, struct decided *decided,
+                                   struct fault *fault);
 void state_put_decided_by(struct state *s, uint64_t seq, const uint8_t *name);
 /* What decisions add to the number of wins of a bet or round; 0 if there is no row. With
  * DECIDED_BONUS_STAKE, the number is instead the seq of the last decision about a bonus stake of
  * the round. */
 enum decided_wins { DECIDED_OF_BET = 'w', DECIDED_OF_ROUND = 'v', DECIDED_BONUS_STAKE = 'b' };
-int state_decided_wins(const struct state *s, enum decided_wins of, const uint8_t *name,
-                       int64_t *wins, struct fault *fault);
+[[nodiscard]] int state_decided_wins(const struct state *s, enum decided_wins of,
+                                     const uint8_t *name, int64_t *wins, struct fault *fault);
 void state_put_decided_wins(struct state *s, enum decided_wins of, const uint8_t *name,
                             int64_t wins);
 /* What decisions add to the refundable amount of deposit `seq`; 0 if there is no row. */
-int state_refundable(const struct state *s, uint64_t seq, int64_t *minor, struct fault *fault);
+[[nodiscard]] int state_refundable(const struct state *s, uint64_t seq, int64_t *minor,
+                                   struct fault *fault);
 void state_put_refundable(struct state *s, uint64_t seq, int64_t minor);
 
 #endif

@@ -21,9 +21,9 @@ enum token_status {
 };
 
 /* `hash` may be NULL. *session is zero for an unknown token. */
-int wallet_session(const struct state *s, struct slice provider, struct slice player,
-                   const uint8_t *hash, enum token_status *status, struct session *session,
-                   struct fault *fault);
+[[nodiscard]] int wallet_session(const struct state *s, struct slice provider, struct slice player,
+                                 const uint8_t *hash, enum token_status *status,
+                                 struct session *session, struct fault *fault);
 
 struct currency_choice {
     struct slice code; /* empty if no currency exists */
@@ -33,12 +33,13 @@ struct currency_choice {
 
 /* The currency for a request whose session has none: the provider's only one if the player may hold
  * it, else the first that the player holds, or may hold, or that exists. */
-int wallet_default_currency(const struct state *s, const struct policy *policy,
-                            const struct player *player, struct currency_choice *choice,
-                            struct fault *fault);
+[[nodiscard]] int wallet_default_currency(const struct state *s, const struct policy *policy,
+                                          const struct player *player,
+                                          struct currency_choice *choice, struct fault *fault);
 
 /* Whether the provider's policy lets it see this player: 1, 0 or -1. */
-int wallet_visible(const struct state *s, struct slice provider, const struct policy *policy,
-                   struct slice player, struct fault *fault);
+[[nodiscard]] int wallet_visible(const struct state *s, struct slice provider,
+                                 const struct policy *policy, struct slice player,
+                                 struct fault *fault);
 
 #endif

@@ -34,8 +34,8 @@ void rules_check_claim(rule_fn *rule, struct state *s, const struct command *c, 
 
 /* Sets *verdict to VERDICT_WRONG_SHARD if the directory places the player on another shard. Queries
  * call it too, so it returns 0 or -1. */
-int rules_check_placement(const struct state *s, struct slice player, enum verdict *verdict,
-                          struct fault *fault);
+[[nodiscard]] int rules_check_placement(const struct state *s, struct slice player,
+                                        enum verdict *verdict, struct fault *fault);
 
 /* rules_on_shard for the commands that change the state even without a local player. */
 void rules_check_and_publish(rule_fn *rule, struct state *s, const struct command *c,

@@ -37,26 +37,27 @@ int store_proof_root(const struct store_lmdb *s, MDB_txn *txn, const char *name,
                      struct lmdb_tree *root);
 
 /* `key` and `value` are what a cursor of the reader returned. */
-int store_prove_current(const struct store_lmdb *s, enum store_table table, MDB_val key,
-                        MDB_val value, struct fault *fault);
+[[nodiscard]] int store_prove_current(const struct store_lmdb *s, enum store_table table,
+                                      MDB_val key, MDB_val value, struct fault *fault);
 
 /* Checks that the tree has no key between `before` and `after`. They are keys that t's cursor
  * returned one step apart, and must still point into their pages. A slice whose base is NULL stands
  * for that end of the tree. */
-int store_prove_adjacent(const struct store_lmdb *s, enum store_table table, struct store_tree *t,
-                         struct slice before, struct slice after, struct fault *fault);
+[[nodiscard]] int store_prove_adjacent(const struct store_lmdb *s, enum store_table table,
+                                       struct store_tree *t, struct slice before,
+                                       struct slice after, struct fault *fault);
 
 /* For a store that is never renewed. From now on, its reads call store_prove_ordered, except for
  * lookups in a table that has runs: those are many, and each meets another leaf. */
 void store_proof_demand_order(struct store_lmdb *s);
 
 /* Checks that the keys ascend on the leaf of `key`, which t's cursor returned. */
-int store_prove_ordered(const struct store_lmdb *s, enum store_table table, struct store_tree *t,
-                        MDB_val key, struct fault *fault);
+[[nodiscard]] int store_prove_ordered(const struct store_lmdb *s, enum store_table table,
+                                      struct store_tree *t, MDB_val key, struct fault *fault);
 
 /* Call this before each write transaction. It takes a snapshot of the last commit, whose pages the
  * guards of that transaction check. Returns 0 or -1. */
-int store_guard_renew(struct store_lmdb *s, struct fault *fault);
+[[nodiscard]] int store_guard_renew(struct store_lmdb *s, struct fault *fault);
 
 /* Checks the pages that one cursor is about to write. The cursor's keys must ascend. The guard
  * borrows from the snapshot of store_guard_renew. */

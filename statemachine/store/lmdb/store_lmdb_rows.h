@@ -22,14 +22,15 @@ struct store_rows {
 
 /* Verifies a record's checksum, and goes to its first row. `run` is the number of its sorted run,
  * or 0. This function and the next two return 0 or -1. */
-int store_rows_open(const struct store_lmdb *s, enum store_table table, uint64_t run, MDB_val key,
-                    MDB_val stored, struct store_rows *rows, struct fault *fault);
+[[nodiscard]] int store_rows_open(const struct store_lmdb *s, enum store_table table, uint64_t run,
+                                  MDB_val key, MDB_val stored, struct store_rows *rows,
+                                  struct fault *fault);
 /* Goes to the next row. rows->more must be true. */
-int store_rows_next(const struct store_lmdb *s, enum store_table table, struct store_rows *rows,
-                    struct fault *fault);
+[[nodiscard]] int store_rows_next(const struct store_lmdb *s, enum store_table table,
+                                  struct store_rows *rows, struct fault *fault);
 /* Goes on to the first row that is not below `key`, or else to the last. */
-int store_rows_seek(const struct store_lmdb *s, enum store_table table, struct store_rows *rows,
-                    struct slice key, struct fault *fault);
+[[nodiscard]] int store_rows_seek(const struct store_lmdb *s, enum store_table table,
+                                  struct store_rows *rows, struct slice key, struct fault *fault);
 void store_rows_release(struct store_rows *rows);
 
 /* Writes rows in ascending order of their keys, through a cursor that it owns. It packs the rows

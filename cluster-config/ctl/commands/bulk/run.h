@@ -9,9 +9,9 @@
 bool ctl_bulk_path(char path[static CTL_PATH_MAX], const char *id, const char *action);
 
 /* Calls `run` until the job ends, and shows its result. CTL_REFUSED if rows are left over. */
-int ctl_bulk_run(struct ctl *ctl, const char *id);
+[[nodiscard]] int ctl_bulk_run(struct ctl *ctl, const char *id);
 
 /* Prints the job and its result. With --output, also saves each row's result as CSV. */
-int ctl_bulk_show(struct ctl *ctl, const char *id);
+[[nodiscard]] int ctl_bulk_show(struct ctl *ctl, const char *id);
 
 #endif

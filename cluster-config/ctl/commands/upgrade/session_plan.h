@@ -13,9 +13,10 @@ struct session_plan {
 
 /* Checks --without-sessions against the providers, and prints those that will need sessions.
  * Changes nothing. The caller releases plan->providers either way. */
-int session_plan_make(struct ctl *ctl, struct session_plan *plan);
+[[nodiscard]] int session_plan_make(struct ctl *ctl, struct session_plan *plan);
 
 /* After the raise. `level` is the level that the asked shard has now. */
-int session_plan_apply(struct ctl *ctl, const struct session_plan *plan, json_int_t level);
+[[nodiscard]] int session_plan_apply(struct ctl *ctl, const struct session_plan *plan,
+                                     json_int_t level);
 
 #endif

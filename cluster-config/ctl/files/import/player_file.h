@@ -152,16 +152,18 @@ struct player_file {
 };
 
 /* Borrows its arguments; *f must not move. Close it whether or not this succeeds. */
-int player_file_open(struct player_file *f, struct ctl *ctl, const struct import_form *form,
-                     const struct input *input, struct fault *fault);
+[[nodiscard]] int player_file_open(struct player_file *f, struct ctl *ctl,
+                                   const struct import_form *form, const struct input *input,
+                                   struct fault *fault);
 void player_file_close(struct player_file *f);
 
 /* Call this after reading all amounts. Fails if they may be in minor units. */
-int player_file_check_unit(const struct player_file *f, struct fault *fault);
+[[nodiscard]] int player_file_check_unit(const struct player_file *f, struct fault *fault);
 
 /* Interprets the row that csv_table_next has read. Asks the cluster about each new currency and
  * rule set. */
-int player_file_row(struct player_file *f, struct player_row *row, struct fault *fault);
+[[nodiscard]] int player_file_row(struct player_file *f, struct player_row *row,
+                                  struct fault *fault);
 
 static inline struct slice player_file_text(const struct player_file *f, int field)
 {
@@ -169,22 +171,26 @@ static inline struct slice player_file_text(const struct player_file *f, int fie
 }
 
 /* Like csv_id, but applies the options for UUIDs in capitals, and judges formatted numbers. */
-int player_file_id(struct player_file *f, int field, struct slice *out, struct fault *fault);
+[[nodiscard]] int player_file_id(struct player_file *f, int field, struct slice *out,
+                                 struct fault *fault);
 
 /* For a row whose own id has a UUID in capitals: fails if the ledger has the spelling that was not
  * chosen, as after an earlier import with another option. The row would otherwise be booked twice.
  * `role` is "provider" or "gateway" for a transaction, and NULL for a player. Only the first 32
  * such ids of a file are looked up. Call this once for a row, after player_file_id. */
-int player_file_check_case(struct player_file *f, const char *role, struct slice counterpart,
-                           struct slice player, struct fault *fault);
+[[nodiscard]] int player_file_check_case(struct player_file *f, const char *role,
+                                         struct slice counterpart, struct slice player,
+                                         struct fault *fault);
 
 /* Reads the row's currency, or else --currency. *out borrows from `f`. The caller sets *out to NULL
  * beforehand, and it stays NULL if the row has no currency. */
-int player_file_currency(struct player_file *f, struct import_currency **out, struct fault *fault);
+[[nodiscard]] int player_file_currency(struct player_file *f, struct import_currency **out,
+                                       struct fault *fault);
 /* Reads an amount in the currency `c`, which may be NULL. Leaves *out unchanged for an empty cell,
  * and for a limit's cell that says that there is no limit. */
-int player_file_amount(struct player_file *f, int field, const struct import_currency *c,
-                       nanos *out, struct fault *fault);
+[[nodiscard]] int player_file_amount(struct player_file *f, int field,
+                                     const struct import_currency *c, nanos *out,
+                                     struct fault *fault);
 /* Checks that the cell names an existing `thing`: "provider", "gateway" or "rule-set". Returns the
  * name of its dialect, or "" if it has none. Otherwise returns NULL with the fault set. */
 const char *player_file_known(struct player_file *f, int field, const char *thing,

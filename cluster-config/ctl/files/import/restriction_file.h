@@ -17,6 +17,7 @@ struct restriction_row {
 
 /* Interprets the row that csv_table_next has read, and asks the cluster nothing. Returns 0, or -1
  * with the fault set. */
-int restriction_file_row(struct player_file *f, struct restriction_row *row, struct fault *fault);
+[[nodiscard]] int restriction_file_row(struct player_file *f, struct restriction_row *row,
+                                       struct fault *fault);
 
 #endif

@@ -49,11 +49,11 @@ struct totals {
 
 /* Reads rows, so the caller must rewind the file afterwards. Under --last-row total, sets the
  * total_line of its currencies. */
-int totals_survey(struct totals *t, struct player_file *f, struct fault *fault);
+[[nodiscard]] int totals_survey(struct totals *t, struct player_file *f, struct fault *fault);
 
 /* Call this after the survey, for each valid row in the file's order. Fails if the row could be a
  * total with an unknown label. */
-int totals_check(struct totals *t, const struct player_file *f, const struct player_row *row,
-                 struct fault *fault);
+[[nodiscard]] int totals_check(struct totals *t, const struct player_file *f,
+                               const struct player_row *row, struct fault *fault);
 
 #endif

@@ -21,7 +21,8 @@ struct row_links {
 /* Validates the row that csv_table_next has read, and writes its members as the API takes them.
  * Returns 0, or -1 with the fault set. For a total row, which the caller skips, *row is left
  * unchanged, so that row->total stays NULL. */
-int transaction_file_row(struct player_file *f, struct writer *w, struct spooled_row *row,
-                         struct row_links *links, struct fault *fault);
+[[nodiscard]] int transaction_file_row(struct player_file *f, struct writer *w,
+                                       struct spooled_row *row, struct row_links *links,
+                                       struct fault *fault);
 
 #endif
