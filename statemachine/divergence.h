@@ -11,7 +11,7 @@
 
 #define DIVERGENCE_RUNBOOK "docs/operating/differing-replicas.md"
 
-enum { DIVERGENCE_HASH_DIGITS = 16 };
+constexpr int DIVERGENCE_HASH_DIGITS = 16;
 
 struct divergence {
     uint64_t index; /* of the machine's next entry when a check failed; 0: none has failed */

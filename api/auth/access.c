@@ -11,7 +11,7 @@
  * once. */
 #include "api/auth/access.h"
 
-enum { SECOND_NS = 1000000000 };
+constexpr int SECOND_NS = 1000000000;
 
 void access_init(struct access *access, bool disabled, const struct policy *policy)
 {

@@ -17,7 +17,7 @@
 
 #include "statemachine/base/alloc.h"
 
-enum { SLACK_ROWS = 1024 }; /* keeps sorting rare when the limit is small */
+constexpr int SLACK_ROWS = 1024; /* keeps sorting rare when the limit is small */
 
 void report_table_init(struct report_table *table, struct slice after, size_t limit)
 {

@@ -5,7 +5,7 @@
 #include "api/codec/problem.h"
 #include "api/codec/value.h"
 
-enum { URLENCODED_FIELDS_MAX = 8192 };
+constexpr int URLENCODED_FIELDS_MAX = 8192;
 
 /* Decodes one name or value into at most `most` bytes and a NUL. A `+` stands for `plus`. Returns
  * the length, or -1. It allocates nothing, because each field of a bet's form passes through it. */

@@ -22,7 +22,7 @@
 struct dialect;
 struct dialect_route;
 
-enum { CALL_CHOICES_MAX = 3 };
+constexpr int CALL_CHOICES_MAX = 3;
 
 enum call_kind { CALL_ACKNOWLEDGE, CALL_COMMAND, CALL_QUERY };
 enum presence { OPTIONAL, REQUIRED };

@@ -20,7 +20,7 @@
 #include <sodium.h>
 #include <stdlib.h>
 
-enum { HEX_KEY_BYTES_MAX = 128 };
+constexpr int HEX_KEY_BYTES_MAX = 128;
 
 struct dialect_key {
     EVP_MD *sha256;

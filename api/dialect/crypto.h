@@ -6,7 +6,7 @@
 
 enum { RSA_BITS_MIN = 2048, RSA_BITS_MAX = 8192, HMAC_HEX_MAX = 2 * 32 + 1 };
 
-enum { RSA_BASE64_MAX = RSA_BITS_MAX / 6 + 4 };
+constexpr int RSA_BASE64_MAX = RSA_BITS_MAX / 6 + 4;
 
 enum key_algorithm {
     KEY_PLAIN,           /* the request carries the secret itself */

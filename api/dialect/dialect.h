@@ -49,7 +49,7 @@ struct dialect_row {
     char id[ID_MAX + 1]; /* memory for a derived id */
 };
 
-enum { DIALECT_ADVICE_MAX = RECORD_ID_MAX + 1 };
+constexpr int DIALECT_ADVICE_MAX = RECORD_ID_MAX + 1;
 
 struct dialect {
     const char *name;

@@ -13,7 +13,7 @@
 #include "api/auth/access.h"
 #include "api/dialect/dialect.h"
 
-enum { DIALECT_SECRET_MAX = 256 };
+constexpr int DIALECT_SECRET_MAX = 256;
 
 struct endpoint {
     char name[SHORT_ID_MAX + 1];

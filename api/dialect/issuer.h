@@ -105,7 +105,7 @@ struct issuer {
     struct rounds_call issue, cancel;
 };
 
-enum { ROUNDS_REFERENCE_LEN = 35 };
+constexpr int ROUNDS_REFERENCE_LEN = 35;
 
 /* Florin's name for a set of free rounds at the provider: "fr-" and 32 hex digits. The name is a
  * hash of the id and the player, so it is the same after a restore, and differs between players. */

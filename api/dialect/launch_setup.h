@@ -9,7 +9,7 @@
 
 #define NO_SECRET_BOX_TEXT "This node cannot encrypt the secret. Set secret_box_file on all nodes."
 
-enum { LAUNCH_SETTINGS = LAUNCH_TEXTS + LAUNCH_NUMBERS };
+constexpr int LAUNCH_SETTINGS = LAUNCH_TEXTS + LAUNCH_NUMBERS;
 
 /* The name of the setting that has this bit number in launch_mask. NULL if the launcher has no such
  * setting, or if `launcher` is NULL. */

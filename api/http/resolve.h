@@ -6,7 +6,7 @@
 
 #include "consensus/os/resolver.h"
 
-enum { RESOLVE_REFRESH_MS = 5000 };
+constexpr int RESOLVE_REFRESH_MS = 5000;
 
 struct curl_slist;
 

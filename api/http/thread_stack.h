@@ -9,7 +9,7 @@
 
 #include <pthread.h>
 
-enum { THREAD_STACK_BYTES = 1 << 20 };
+constexpr int THREAD_STACK_BYTES = 1 << 20;
 
 /* Initializes the attributes of a thread with a worker's stack. The caller destroys them. */
 void thread_stack_attributes(pthread_attr_t *attributes);

@@ -18,7 +18,7 @@
 #include "api/dialect/game_list.h"
 #include "api/request/exchange.h"
 
-enum { GAME_DIGEST_BYTES = 16 };
+constexpr int GAME_DIGEST_BYTES = 16;
 
 /* What a node has for the settings with one digest. */
 struct game_offer {

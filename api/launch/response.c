@@ -14,8 +14,8 @@
 
 #include "api/codec/body.h"
 
-enum { CODE_MAX = 40 }; /* too short for an error code to quote a session's token */
-enum { PAGES_MAX = 1000 };
+constexpr int CODE_MAX = 40; /* too short for an error code to quote a session's token */
+constexpr int PAGES_MAX = 1000;
 
 void response_release(struct provider_response *r)
 {

@@ -28,7 +28,7 @@ void response_release(struct provider_response *r);
                                     const struct provider_response *r, struct slice base,
                                     struct bytes *url, struct fault *fault);
 
-enum { ACCESS_TOKEN_MAX = 2048 };
+constexpr int ACCESS_TOKEN_MAX = 2048;
 
 /* Copies the access token from the response to a login. The token has only visible ASCII
  * characters, so it is safe in a header. */

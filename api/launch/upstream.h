@@ -21,7 +21,7 @@ enum upstream_call {
     UPSTREAM_CALLS
 };
 
-enum { ROUNDS_VALUES_MAX = 65536 }; /* in a response to UPSTREAM_ROUNDS */
+constexpr int ROUNDS_VALUES_MAX = 65536; /* in a response to UPSTREAM_ROUNDS */
 
 /* Borrows the keyring and `ca_file`, which is NULL for the system's authorities. */
 struct upstreams *upstreams_new(unsigned slots, const struct keyring *keyring, const char *ca_file,

@@ -7,7 +7,7 @@
 #include "statemachine/base/id.h"
 #include "statemachine/types/money.h"
 
-enum { LOSING_MAX = 16 }; /* bounds the series, whose label `game` a provider chooses */
+constexpr int LOSING_MAX = 16; /* bounds the series, whose label `game` a provider chooses */
 
 struct losing {
     char provider[ID_MAX + 1], currency[ID_MAX + 1];

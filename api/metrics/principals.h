@@ -9,7 +9,7 @@
 #include "api/codec/writer.h"
 #include "statemachine/types/command.h"
 
-enum { PRINCIPAL_METRICS_MAX = 1024 };
+constexpr int PRINCIPAL_METRICS_MAX = 1024;
 
 struct principal_metrics;
 

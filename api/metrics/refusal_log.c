@@ -31,7 +31,7 @@
 enum { VALUE_BYTES_MAX = 200, FIELDS_BYTES_MAX = 2048, RESPONSE_RESERVE_BYTES = 256 };
 
 /* Each principal has SLOTS entries. `starts` gives the first slot of each class. */
-enum { SLOTS = 350 };
+constexpr int SLOTS = 350;
 static const unsigned starts[REFUSAL_CLASSES + 1] = {0, 200, 250, 320, 340, SLOTS};
 
 struct entry {

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { RECENT_MS = 240000 };
+constexpr int RECENT_MS = 240000;
 
 /* Keeps the latest times, in order. Returns whether `at_ms` is now the latest. */
 static bool insert(struct streak *s, uint64_t at_ms)

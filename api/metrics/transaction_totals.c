@@ -6,7 +6,7 @@
 
 #include "statemachine/types/texts.h"
 
-enum { UNPROTECTED_MIN = 5 };
+constexpr int UNPROTECTED_MIN = 5;
 
 void transaction_totals_add(struct transaction_totals *sum, const struct transaction_totals *part)
 {

@@ -7,7 +7,7 @@
 #include "api/metrics/series.h"
 #include "statemachine/base/crc32c.h"
 
-enum { WINDOW_MS = 3600000 };
+constexpr int WINDOW_MS = 3600000;
 
 static_assert(UNPROTECTED_BUCKETS == UINT8_MAX + 1, "a bucket's number is sent as one byte");
 

@@ -11,7 +11,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { UNPROTECTED_BUCKETS = 256 };
+constexpr int UNPROTECTED_BUCKETS = 256;
 
 struct unprotected {
     /* The millisecond of a bucket's latest request, doubled, plus one if that was accepted. */

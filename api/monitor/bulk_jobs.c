@@ -7,7 +7,7 @@
 #include "api/metrics/series.h"
 #include "statemachine/base/feature_level.h"
 
-enum { PAGE_JOBS = 100 };
+constexpr int PAGE_JOBS = 100;
 
 static void take_page(struct bulk_gauge *gauge, struct cursor in, uint64_t now_ms)
 {

@@ -5,7 +5,7 @@
 
 #include "api/metrics/metrics_private.h"
 
-enum { PAGE_WINS = 100 };
+constexpr int PAGE_WINS = 100;
 
 static void take_page(struct held_gauge *gauge, struct list_step step)
 {

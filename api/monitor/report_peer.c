@@ -20,9 +20,8 @@
 #include "statemachine/types/texts.h"
 
 enum { OFFER_WAIT_MS = 500, COPY_WAIT_MS = 5000, PIECE_BYTES = 1 << 20 };
-enum {
-    LAG_MAX_ENTRIES = 400000
-}; /* the most by which a report peer may trail this node's ledger */
+constexpr int LAG_MAX_ENTRIES =
+    400000; /* the most by which a report peer may trail this node's ledger */
 
 static bool is_current(const struct api *api)
 {

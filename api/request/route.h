@@ -37,7 +37,7 @@ enum route_behind {
 };
 
 /* As a route's `needs`: open to a key with any scopes, or none. */
-enum { NO_SCOPE = SCOPES_ALL + 1 };
+constexpr int NO_SCOPE = SCOPES_ALL + 1;
 
 struct route {
     const char *method;

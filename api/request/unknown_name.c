@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <string.h>
 
-enum { QUOTE_MAX = 64 };
+constexpr int QUOTE_MAX = 64;
 
 int unknown_name(struct problem *problem, const char *kind, struct slice name,
                  const char *const *accepted, size_t n_accepted)

@@ -6,7 +6,7 @@
 #include "api/request/shard_choice.h"
 #include "api/v1/handlers.h"
 
-enum { LOOK_UP_MS = 2000 };
+constexpr int LOOK_UP_MS = 2000;
 
 /* An address gets a tenth of the node's rate, so that one client's flood hides no other client. */
 static const struct limiter_rule each_address = {.burst = 50, .interval_ns = 500000000};

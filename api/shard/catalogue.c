@@ -49,7 +49,7 @@ int catalogue_read(const struct shard_call *call, unsigned shard, uint64_t after
     return 0;
 }
 
-enum { WRITE_BYTES_MAX = UINT16_MAX };
+constexpr int WRITE_BYTES_MAX = UINT16_MAX;
 
 int catalogue_write(const struct shard_call *call, unsigned shard, struct slice log)
 {

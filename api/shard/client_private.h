@@ -7,7 +7,7 @@
 #include "api/shard/client.h"
 #include "api/shard/health.h"
 
-enum { PRINCIPAL_SLOTS = 256 };
+constexpr int PRINCIPAL_SLOTS = 256;
 
 struct pool {
     pthread_mutex_t lock; /* guards the next three, and writes to the two after them */

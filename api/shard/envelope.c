@@ -12,7 +12,7 @@
 
 #include <sodium.h>
 
-enum { OVERHEAD = ENVELOPE_NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES };
+constexpr int OVERHEAD = ENVELOPE_NONCE_BYTES + crypto_aead_xchacha20poly1305_ietf_ABYTES;
 
 void envelope_derive_keys(const struct keyring *box, struct keyring *keys)
 {

@@ -6,7 +6,7 @@
 
 #include "statemachine/base/alloc.h"
 
-enum { PORTS = 1 << 16 };
+constexpr int PORTS = 1 << 16;
 
 struct client {
     uint8_t address[ADDRESS_BYTES];

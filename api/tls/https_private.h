@@ -13,7 +13,7 @@
 
 #include "api/tls/https.h"
 
-enum { HTTPS_PIECE = SSL3_RT_MAX_PLAIN_LENGTH }; /* what one TLS record holds at most */
+constexpr int HTTPS_PIECE = SSL3_RT_MAX_PLAIN_LENGTH; /* what one TLS record holds at most */
 
 /* A link is one client's connection through the relay. It passes through these stages in order, and
  * may skip some. */

@@ -14,7 +14,7 @@
 
 #define XLSX_CONTENT_TYPE "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
 
-enum { XLSX_COLUMNS_MAX = 32 };
+constexpr int XLSX_COLUMNS_MAX = 32;
 
 struct xlsx_output;
 

@@ -31,7 +31,7 @@
 
 /* Only a replay finds a history's last seq. The message of a refusal is worth that wait only if the
  * base backup has at most this many ledger entries, which is about a gigabyte. */
-enum { LISTING_REPLAY_SEQ_MAX = 4000000 };
+constexpr int LISTING_REPLAY_SEQ_MAX = 4000000;
 
 static void explain_no_base(const struct archive_target *t, const struct archive_bases *bases,
                             struct fault *fault)

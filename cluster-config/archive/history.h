@@ -19,7 +19,7 @@
 /* A generation may seem to outlast the start of its successor by less than this, which is taken for
  * clock skew. The successor's start comes from the archiver's clock, and the old generation's end
  * from its leader's clock. */
-enum { HISTORY_SKEW_MS = 60000 };
+constexpr int HISTORY_SKEW_MS = 60000;
 
 /* A history that has a base backup. Times are Unix times. */
 struct history {

@@ -20,7 +20,7 @@
 
 #define STAMP_SHAPE "00000000T000000.000Z-"
 
-enum { OPEN_DIRECTORIES_MAX = 8 };
+constexpr int OPEN_DIRECTORIES_MAX = 8;
 
 char *archive_path(char out[static ARCHIVE_PATH_MAX], const char *format, ...)
 {

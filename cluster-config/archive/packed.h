@@ -10,7 +10,7 @@
 #include "statemachine/base/bytes.h"
 #include "statemachine/base/report.h"
 
-enum { PACKED_RECIPIENTS_MAX = 16 };
+constexpr int PACKED_RECIPIENTS_MAX = 16;
 
 /* Those who can decrypt a file. Each element is a public key, or the path of a file of public keys.
  * With no element, files are not encrypted. */

@@ -21,7 +21,7 @@
 
 #include "statemachine/base/generation.h"
 
-enum { PLAN_VERSION = 1 };
+constexpr int PLAN_VERSION = 1;
 
 #define BYTE_ORDER_MARK "\xEF\xBB\xBF"
 

@@ -12,7 +12,7 @@
 #include "statemachine/backup.h"
 #include "statemachine/types/shard/shard.h"
 
-enum { PLAN_BYTES_MAX = 64 << 10 };
+constexpr int PLAN_BYTES_MAX = 64 << 10;
 
 struct plan_point {
     char shard[SHORT_ID_MAX + 1];

@@ -21,7 +21,7 @@
 
 /* A listing to this depth has each base backup and each bucket: shard-ID/HISTORY/base/FILE and
  * shard-ID/HISTORY/log/BUCKET. A month's segments, one level deeper, are over a million files. */
-enum { PLACEHOLDER_DEPTH = 4 };
+constexpr int PLACEHOLDER_DEPTH = 4;
 
 /* The directory, below the download's, in which a base or a bucket lies until it is whole. */
 #define INCOMING ".incoming"

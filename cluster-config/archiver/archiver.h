@@ -130,7 +130,7 @@ json_t *archiver_note_read(const struct archiver *a, const char *history, const 
 /* --- room.c --- */
 
 /* Whoever writes a large file checks the room again after this many bytes. */
-enum { ARCHIVER_LOOK_BYTES = 256 << 10 };
+constexpr int ARCHIVER_LOOK_BYTES = 256 << 10;
 
 /* Fails unless `bytes` of a base, or of a segment, fit on the disk beside the reserve. */
 [[nodiscard]] int archiver_check_room(const struct archiver *a, uint64_t bytes, bool for_base,

@@ -22,10 +22,10 @@
 
 /* A base is due by size once the last base is at most this many times as large as the log that
  * follows it. */
-enum { BASE_TO_LOG = 10 };
+constexpr int BASE_TO_LOG = 10;
 
 /* A remote that loses every upload would otherwise cost a node a backup each minute. */
-enum { BASE_FOR_HOLE_EVERY_MS = 3600 * 1000 };
+constexpr int BASE_FOR_HOLE_EVERY_MS = 3600 * 1000;
 
 /* Opens a temporary file for the download. The download is not encrypted, so the file is unlinked
  * at once: a copy of the archive's directory must not pick it up. */

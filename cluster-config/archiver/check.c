@@ -16,7 +16,7 @@
 
 #include "cluster-config/archiver/archiver.h"
 
-enum { STOP = 1 };
+constexpr int STOP = 1;
 
 enum {
     LOOK_EVERY_MS = 60000,

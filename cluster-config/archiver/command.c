@@ -20,7 +20,7 @@
 enum { DAY_S = 86400, PERIOD_DAYS_MAX = 36500, PROBE_TIMEOUT_MS = 2000 };
 
 /* Bounds the segments that a restore opens, and how long a remote must keep a base. */
-enum { AUTO_BASE_EVERY_S = 7 * DAY_S };
+constexpr int AUTO_BASE_EVERY_S = 7 * DAY_S;
 
 static int read_period(const struct ctl *ctl, const char *name, uint64_t *out_s)
 {

@@ -49,7 +49,7 @@ static struct slice next_word(struct slice *rest)
 char *archiver_remote_of(const char *command)
 {
     static const char *const before[] = {"rclone", "copyto", "{file}"};
-    enum { N_BEFORE = sizeof before / sizeof *before };
+    constexpr int N_BEFORE = sizeof before / sizeof *before;
     struct slice rest = slice_of(command), target = {0};
     size_t n = 0;
 

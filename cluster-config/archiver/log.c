@@ -24,7 +24,7 @@ enum { SEGMENTS_PER_BUCKET = 1000, HTTP_GONE = 410 };
 
 /* Linearizable reads add log entries without commands. A segment of only such entries is written
  * once there are this many, so that an idle cluster does not produce a file at every poll. */
-enum { EMPTY_ENTRIES_MAX = 1000 };
+constexpr int EMPTY_ENTRIES_MAX = 1000;
 
 enum poll_result {
     POLL_CAUGHT_UP,

@@ -15,7 +15,7 @@
 #include "cluster-config/archiver/archiver.h"
 #include "statemachine/base/crc64.h"
 
-enum { CONFIG_BYTES_MAX = 1 << 20 };
+constexpr int CONFIG_BYTES_MAX = 1 << 20;
 
 struct copy {
     char path[ARCHIVE_PATH_MAX];

@@ -20,10 +20,10 @@
 
 #include "cluster-config/archiver/archiver.h"
 
-enum { STOP = 1 };
+constexpr int STOP = 1;
 
 /* Some file systems, such as ZFS and Btrfs, show a removed file's room only after many seconds. */
-enum { SETTLE_MS = 60000 };
+constexpr int SETTLE_MS = 60000;
 
 /* One pass of removals. */
 struct pruning {

@@ -14,7 +14,7 @@ enum { RESERVE_MAX_BYTES = 1 << 30, RESERVE_PARTS = 10 };
 
 /* What is written between two looks at the disk, also by another shard's job, and what zstd and age
  * still have in their buffers. */
-enum { MARGIN_BYTES = 4 * ARCHIVER_LOOK_BYTES };
+constexpr int MARGIN_BYTES = 4 * ARCHIVER_LOOK_BYTES;
 
 struct space {
     uint64_t free_bytes, reserve_bytes;

@@ -14,7 +14,7 @@
 
 #include "statemachine/base/id.h"
 
-enum { INTERVAL_MS = 1000 };
+constexpr int INTERVAL_MS = 1000;
 
 /* The file's name without its directory and extension. */
 static struct slice label_of(const char *path)

@@ -5,7 +5,7 @@
 #include "cluster-config/ctl/cli/command.h"
 #include "cluster-config/publisher/page.h"
 
-enum { SINK_TIMEOUT_S = 15 };
+constexpr int SINK_TIMEOUT_S = 15;
 
 /* Why a delivery has stopped. The text never contains the address, which may hold a secret. */
 struct sink_failure {

@@ -24,7 +24,7 @@
 
 #include "statemachine/base/id.h"
 
-enum { FILE_PATH_MAX = CTL_PATH_MAX + 32 };
+constexpr int FILE_PATH_MAX = CTL_PATH_MAX + 32;
 
 static const char *path_of(const struct publish_state *state, const char *name,
                            char path[static FILE_PATH_MAX])

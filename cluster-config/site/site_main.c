@@ -16,7 +16,7 @@
 #include "statemachine/base/bytes.h"
 
 enum { TIMEOUT_DEFAULT_S = 30, TIMEOUT_MAX_S = 3600, VIA_WORDS_MAX = 32, PATH_BYTES = 4096 };
-enum { OPERAND = 1 }; /* what getopt_long returns for a word that is no option */
+constexpr int OPERAND = 1; /* what getopt_long returns for a word that is no option */
 
 static const char usage[] =
     "florin-site: fail every shard over to its warm standby\n"

@@ -5,7 +5,7 @@
 #include <stddef.h>
 #include <sys/types.h>
 
-enum { WORDS_MAX = 160 };
+constexpr int WORDS_MAX = 160;
 
 /* A list that ends with NULL, and lives until the end of its block. A NULL among the arguments ends
  * the list early, which callers use to leave out an option and its value. */

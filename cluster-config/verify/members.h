@@ -7,7 +7,7 @@
 
 #include "api/codec/value.h"
 
-enum { MEMBER_SLOTS = 128 };
+constexpr int MEMBER_SLOTS = 128;
 
 struct members {
     const struct value *object;

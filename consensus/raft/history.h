@@ -4,7 +4,7 @@
 #ifndef FLORIN_RAFT_HISTORY_H
 #define FLORIN_RAFT_HISTORY_H
 
-enum { HISTORY_LOST_BY_LEADER = -2 };
+constexpr int HISTORY_LOST_BY_LEADER = -2;
 
 #define HISTORY_RUNBOOK "docs/operating/differing-replicas.md"
 

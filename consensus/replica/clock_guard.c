@@ -12,7 +12,7 @@
 
 #include <sys/param.h>
 
-enum { SLEW_DIVISOR = 100 };
+constexpr int SLEW_DIVISOR = 100;
 
 void clock_guard_trust(struct clock_guard *g, uint64_t now_ms, int64_t offset_ms)
 {

@@ -7,7 +7,7 @@
 
 /* Small enough that a peer's send queue which has no space for another part still has space for
  * Raft's messages. */
-enum { PART_BYTES = 4 << 20 };
+constexpr int PART_BYTES = 4 << 20;
 
 struct large_result {
     struct large_result *next;

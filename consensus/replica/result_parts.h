@@ -11,7 +11,7 @@
 #include "consensus/replica/forward.h"
 #include "consensus/transport.h"
 
-enum { RESULT_WHOLE_MAX = FRAME_BYTES_MAX - 64 }; /* leaves space for the headers */
+constexpr int RESULT_WHOLE_MAX = FRAME_BYTES_MAX - 64; /* leaves space for the headers */
 
 /* The results that are being sent, oldest first. Zero is empty. */
 struct result_parts {

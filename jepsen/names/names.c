@@ -11,7 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
-enum { WORD_SIZE = 256 };
+constexpr int WORD_SIZE = 256;
 
 typedef int look_up_fn(const char *, const char *, const struct addrinfo *, struct addrinfo **);
 

@@ -6,7 +6,7 @@
 
 extern char **environ;
 
-enum { FILE_PATH_MAX = RUN_PATH_MAX + 32 };
+constexpr int FILE_PATH_MAX = RUN_PATH_MAX + 32;
 
 static int exit_code_of(const char *const *argv)
 {

@@ -6,7 +6,7 @@
 #include "cluster-config/ctl/provider/protocol.h"
 
 /* The clock fault moves a node by up to a day. A signature may be early, but not old. */
-enum { SIGN_AHEAD_S = 2 * 86400 };
+constexpr int SIGN_AHEAD_S = 2 * 86400;
 
 static struct provider_call call_of(const struct op *op)
 {

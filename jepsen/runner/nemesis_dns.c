@@ -6,7 +6,7 @@
 
 #include "jepsen/runner/nemesis.h"
 
-enum { READY_LIMIT_MS = 30000 };
+constexpr int READY_LIMIT_MS = 30000;
 
 void nemesis_set_names(const struct run *run, unsigned delay_ms, bool fail)
 {

@@ -8,7 +8,7 @@ enum { SAMPLES = 100, PAUSE_MIN_US = 2000000, POLL_US = 100000, COLLECT_LIMIT_US
 
 static const char *const names[] = {"ggr", "payments", "liability", "players", "trial-balance"};
 
-enum { REPORTS = sizeof names / sizeof *names };
+constexpr int REPORTS = sizeof names / sizeof *names;
 
 struct sampler {
     struct run *run;

@@ -7,7 +7,7 @@
 #include "jepsen/runner/run.h"
 #include "jepsen/runner/workload.h"
 
-enum { URLS_MAX = CLUSTER_NODES_MAX * URL_MAX };
+constexpr int URLS_MAX = CLUSTER_NODES_MAX * URL_MAX;
 
 const char *shard_name(unsigned shard)
 {

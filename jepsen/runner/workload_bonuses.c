@@ -6,7 +6,7 @@
 #include "jepsen/runner/run.h"
 #include "jepsen/runner/workload.h"
 
-enum { STEPS_PER_BONUS = 8 };
+constexpr int STEPS_PER_BONUS = 8;
 
 /* Every client sends the same terms for one number. */
 static struct op grant_of(uint64_t number)

@@ -4,7 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
-enum { PAUSE_US = 100000 }; /* an outage can seem longer by this much */
+constexpr int PAUSE_US = 100000; /* an outage can seem longer by this much */
 
 unsigned clients_count(const struct run *run)
 {

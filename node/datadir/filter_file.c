@@ -21,7 +21,7 @@
 #include "statemachine/base/write_behind.h"
 #include "statemachine/saved_filter.h"
 
-enum { READS_AHEAD = 16 };
+constexpr int READS_AHEAD = 16;
 
 static const char *path_of(const char *data_dir, const char *name, char path[static PATH_MAX])
 {

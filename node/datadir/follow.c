@@ -22,7 +22,7 @@
 #include "node/datadir/restored.h"
 
 /* No node has this id, so none can start with the lead log. */
-enum { LEAD_LOG_ID = 0 };
+constexpr int LEAD_LOG_ID = 0;
 
 #define LEAVE_OUT "; nothing was done. Leave it out of --other, and add a new node later"
 #define REPLACE   "; nothing was done. Replace this node; see docs/operating/warm-failover.md"

@@ -19,7 +19,7 @@
 #include "consensus/os/peer_address.h"
 #include "statemachine/base/alloc.h"
 
-enum { WAIT_US = 1000000 };
+constexpr int WAIT_US = 1000000;
 
 /* The connections under way to one voter, one for each of its addresses. */
 struct attempts {

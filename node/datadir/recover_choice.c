@@ -24,7 +24,7 @@
 #include "cluster-config/archive/layout.h"
 #include "cluster-config/config/value.h"
 
-enum { PLACE_BYTES = 48 };
+constexpr int PLACE_BYTES = 48;
 
 /* Another node's hash chain, compared with this node's. */
 enum chain { CHAIN_SAME, CHAIN_OTHER, CHAIN_UNKNOWN, CHAIN_UNREAD };

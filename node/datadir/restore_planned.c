@@ -31,7 +31,7 @@
 #include "node/datadir/restored.h"
 #include "node/os/folders.h"
 
-enum { PATH_BYTES = CONFIG_PATH_MAX + 64 };
+constexpr int PATH_BYTES = CONFIG_PATH_MAX + 64;
 
 /* Refuses if the node has a transaction from after the plan was made, because the plan's author
  * cannot have meant to drop it. A generation's number is the time of its plan, in ms. */

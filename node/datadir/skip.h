@@ -16,7 +16,7 @@
 #include "statemachine/types/log_position.h"
 #include "statemachine/divergence.h"
 
-enum { SKIPS_MAX = 64 };
+constexpr int SKIPS_MAX = 64;
 
 struct skips {
     struct log_position at[SKIPS_MAX]; /* only index and position are set */

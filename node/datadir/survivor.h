@@ -13,7 +13,7 @@
 #include "node/datadir/seed.h"
 #include "node/datadir/trial.h"
 
-enum { SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64 };
+constexpr int SURVIVOR_PATH_BYTES = CONFIG_PATH_MAX + 64;
 
 struct survivor {
     const struct florin_config *config; /* borrowed */

@@ -27,10 +27,10 @@
 
 /* An entry that takes longer counts as hung: on a running node, the watchdog of florind.service
  * would end the process. */
-enum { ENTRY_TIMEOUT_S = 30 };
+constexpr int ENTRY_TIMEOUT_S = 30;
 /* The caches are loaded only if the log to replay has at least one byte for this many bytes of the
  * store. That is about 100 bets for each gigabyte. */
-enum { STORE_BYTES_PER_LOG_BYTE = 1 << 16 };
+constexpr int STORE_BYTES_PER_LOG_BYTE = 1 << 16;
 
 /* The progress of a trial. It is in memory that the child shares, so it survives the child's
  * crash. */

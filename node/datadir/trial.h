@@ -14,7 +14,8 @@
 #include "statemachine/types/shard/shard.h"
 
 /* More than an encoded struct shard_state can take. */
-enum { TRIAL_SHARDS_BYTES = (SHARDS_MAX + 1) * (SHARD_ENDPOINTS_MAX + 2) * (SHARD_URL_MAX + 8) };
+constexpr int TRIAL_SHARDS_BYTES =
+    (SHARDS_MAX + 1) * (SHARD_ENDPOINTS_MAX + 2) * (SHARD_URL_MAX + 8);
 
 /* What a trial has found, as far as the log could be applied. */
 struct trial_findings {

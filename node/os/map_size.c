@@ -20,7 +20,7 @@
 
 /* The address space must have room for this many maps. Two stores are mapped while a snapshot is
  * installed, and the third share is for everything else. */
-enum { ADDRESS_SPACE_SHARES = 3 };
+constexpr int ADDRESS_SPACE_SHARES = 3;
 
 static bool can_map(uint64_t bytes)
 {

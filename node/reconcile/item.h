@@ -8,7 +8,7 @@
 #include "api/backend/movement.h"
 #include "statemachine/types/record.h"
 
-enum { ITEM_NO_TIME = -1 };
+constexpr int ITEM_NO_TIME = -1;
 
 struct amounts {
     nanos net; /* positive towards the player; in a row, only after statement_orient */

@@ -10,7 +10,7 @@
 #include "node/reporting/database/database.h"
 #include "node/reporting/read_model_private.h"
 
-enum { SILENCE_MAX_US = 60000000 };
+constexpr int SILENCE_MAX_US = 60000000;
 
 struct download {
     struct read_model *model;

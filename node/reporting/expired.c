@@ -8,8 +8,8 @@
  * the answer in SERIES_EXPIRED. A report asks only about the later expiries. */
 #include "node/reporting/rows.h"
 
-enum { BATCH_MAX = 64 }; /* bets wait while the main loop reads these */
-enum { VIEW_BATCH_MAX = 4096 };
+constexpr int BATCH_MAX = 64; /* bets wait while the main loop reads these */
+constexpr int VIEW_BATCH_MAX = 4096;
 
 struct check {
     struct feed_source *source;

@@ -24,10 +24,10 @@
 #include "statemachine/base/alloc.h"
 #include "statemachine/base/pool.h"
 
-enum { SPARE_PAGES = 2 }; /* keep the threads busy while the owner visits a page */
+constexpr int SPARE_PAGES = 2; /* keep the threads busy while the owner visits a page */
 /* A page's buffer is reserved at once, for entries of up to this mean size. realloc would copy
  * megabytes while it holds a lock that bets need. */
-enum { RESERVED_ENTRY_BYTES = 512 };
+constexpr int RESERVED_ENTRY_BYTES = 512;
 
 struct page {
     struct pool_job job;

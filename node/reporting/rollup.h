@@ -15,7 +15,7 @@
 struct rollup;
 
 /* After rollup_make_room, the events of so many bets and wins fit. */
-enum { ROLLUP_ENTRIES = 96000 };
+constexpr int ROLLUP_ENTRIES = 96000;
 
 /* Borrows the connection. */
 struct rollup *rollup_new(struct database *db);

@@ -15,7 +15,7 @@
 #include "api/backend/report_table.h"
 #include "statemachine/types/feed.h"
 
-enum { STATEMENT_LINES_MAX = 12 };
+constexpr int STATEMENT_LINES_MAX = 12;
 
 struct statement_line {
     const char *code, *description; /* static; docs/reference/reports.md lists the codes */

@@ -11,7 +11,7 @@
 
 #include "node/reporting/rows_players.h"
 
-enum { DAY_BUCKETS = ZONE_DAY_MS / BUCKET_MS };
+constexpr int DAY_BUCKETS = ZONE_DAY_MS / BUCKET_MS;
 
 struct change {
     /* In a converted report, this and the sums below are in units of 1/FINE_PER_MINOR. */

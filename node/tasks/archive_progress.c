@@ -12,7 +12,7 @@
 #include "consensus/replica/entry.h"
 #include "node/os/clocks.h"
 
-enum { SAVE_EVERY_MS = 10000 };
+constexpr int SAVE_EVERY_MS = 10000;
 
 void archive_progress_init(struct archive_progress *p, struct log *log, const char *data_dir)
 {

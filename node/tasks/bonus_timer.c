@@ -11,7 +11,7 @@
 
 #include "statemachine/types/command.h"
 
-enum { RETRY_MS = 1000 };
+constexpr int RETRY_MS = 1000;
 
 static void submit(struct gate *gate)
 {

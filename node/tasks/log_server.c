@@ -29,7 +29,7 @@ static_assert((int)LOG_ENTRY_MAX <= (int)LOG_PAGE_PAYLOAD_MAX, "every entry fits
 
 /* A node is "current" while it has everything that its leader had committed this long ago. Only a
  * current node can tell that the archive lacks nothing. */
-enum { CURRENT_MS = 3000 };
+constexpr int CURRENT_MS = 3000;
 
 struct log_server {
     struct log_server_options options;

@@ -3,7 +3,7 @@
 #include <sys/param.h>
 
 /* The factor when the backlog is as large as the space that is left. */
-enum { STEEPNESS = 32 };
+constexpr int STEEPNESS = 32;
 
 void throttle_applied(struct throttle *t, const struct throttle_entry *entry)
 {

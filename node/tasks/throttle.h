@@ -14,7 +14,7 @@
 
 #include <stdint.h>
 
-enum { THROTTLE_REST_MAX_US = 1000000 };
+constexpr int THROTTLE_REST_MAX_US = 1000000;
 
 struct throttle {
     uint64_t from_bytes; /* an active memtable above this size is a backlog */

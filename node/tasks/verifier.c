@@ -17,7 +17,7 @@
 
 #include "node/datadir/unverified.h"
 
-enum { RETRY_MS = 60000 };
+constexpr int RETRY_MS = 60000;
 
 /* Results of an attempt. Any other result means that the attempt could not run, and is retried. */
 enum { PASSED = 1, CANCELLED = 0, FAILED = -2 };

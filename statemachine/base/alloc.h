@@ -37,7 +37,7 @@ static inline void *xreallocarray(void *memory, size_t n, size_t size)
     return xcheck(reallocarray(memory, n, size));
 }
 
-enum { CACHE_LINE_BYTES = 64 };
+constexpr int CACHE_LINE_BYTES = 64;
 
 /* Returns `n` zeroed cache lines that begin at a line's boundary, or NULL. As with calloc, a large
  * allocation takes no memory until it is written. Release it with free_cache_lines, which also

@@ -15,7 +15,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-enum { LINE_BYTES = 512 };
+constexpr int LINE_BYTES = 512;
 
 /* Returns `line`, which is empty if the file cannot be read. */
 static const char *first_line(const char *path, char line[static LINE_BYTES])

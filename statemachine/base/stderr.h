@@ -5,7 +5,7 @@
 #include <poll.h>
 #include <unistd.h>
 
-enum { STDERR_LAST_LINE_MS = 1000 };
+constexpr int STDERR_LAST_LINE_MS = 1000;
 
 /* Waits up to `wait_ms` until a line of up to PIPE_BUF bytes can be written without blocking, and
  * returns false on a timeout. Safe on any thread and in a signal handler. */

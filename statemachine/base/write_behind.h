@@ -5,7 +5,7 @@
 
 #include <stdint.h>
 
-enum { WRITE_BEHIND_BYTES = 256 << 10 }; /* a good distance between `from` and `to` */
+constexpr int WRITE_BEHIND_BYTES = 256 << 10; /* a good distance between `from` and `to` */
 
 /* Starts the write-back of the bytes from offset `from` to `to`, and waits for the write-back of
  * the bytes before `from`. The caller must still sync the file to make it durable. Returns 0 or an

@@ -9,7 +9,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { ZONE_NAME_MAX = 64 };
+constexpr int ZONE_NAME_MAX = 64;
 
 #define ZONE_DAY_MS INT64_C(86400000)
 

@@ -7,7 +7,7 @@
 
 #include "statemachine/state/state.h"
 
-enum { PLAY_RECORDS_MAX = 1000 }; /* bounds the time of one apply */
+constexpr int PLAY_RECORDS_MAX = 1000; /* bounds the time of one apply */
 
 /* A bet of zero is no stake. */
 struct play_stakes {

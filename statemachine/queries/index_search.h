@@ -4,7 +4,7 @@
 
 #include "statemachine/state/index.h"
 
-enum { INDEX_SEARCH_MAX = 250 };
+constexpr int INDEX_SEARCH_MAX = 250;
 
 struct index_search {
     enum index_kind kind;

@@ -5,7 +5,7 @@
 #include "statemachine/store/scan.h"
 #include "statemachine/types/list.h"
 
-enum { SCAN_ROWS = 200 }; /* what opening a scan can cost, which walks the memtables */
+constexpr int SCAN_ROWS = 200; /* what opening a scan can cost, which walks the memtables */
 
 int player_records_open(struct player_records *p, const struct state *s, struct slice player,
                         struct fault *fault)

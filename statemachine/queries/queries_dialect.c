@@ -35,7 +35,7 @@
 #include "statemachine/store/scan.h"
 #include "statemachine/types/texts.h"
 
-enum { PAYMENTS_SCANNED_MAX = 2000 }; /* for one page */
+constexpr int PAYMENTS_SCANNED_MAX = 2000; /* for one page */
 
 struct reading {
     struct state *state;

@@ -10,7 +10,7 @@
 #include "statemachine/types/command_spec.h"
 #include "statemachine/types/payment_scan.h"
 
-enum { FEW_PAYMENTS = QUERY_RECORDS_MAX / 50 };
+constexpr int FEW_PAYMENTS = QUERY_RECORDS_MAX / 50;
 
 static int read_sealed(const struct state *s, uint64_t seq, struct slice *sealed,
                        struct fault *fault)

@@ -12,7 +12,7 @@
 #include "statemachine/store/scan.h"
 #include "statemachine/types/dialect/secret.h"
 
-enum { PAGE_ROWS = 256 };
+constexpr int PAGE_ROWS = 256;
 
 static int add_key(struct bytes *out, struct slice id, struct slice row, struct fault *fault)
 {

@@ -21,7 +21,7 @@
 #include "statemachine/state/state_dialect.h"
 #include "statemachine/store/scan.h"
 
-enum { CHECKS_AT_ONCE = 16 }; /* keys of each queue; bets wait during the checks */
+constexpr int CHECKS_AT_ONCE = 16; /* keys of each queue; bets wait during the checks */
 
 /* Whether the item of a row may be open, now or later without another put: 1, 0 or -1. */
 typedef int open_fn(const struct state *s, struct slice key, struct slice value,

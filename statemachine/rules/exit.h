@@ -18,7 +18,7 @@
 #include "statemachine/state/state.h"
 #include "statemachine/store/scan.h"
 
-enum { EXIT_SCANS_MAX = 4 };
+constexpr int EXIT_SCANS_MAX = 4;
 
 struct exit {
     jmp_buf jump;

@@ -13,7 +13,7 @@
 #include "statemachine/state/state.h"
 
 /* Bounds the time of one apply. Further credits are held, and must be decided one by one. */
-enum { CHANGED_PLAY_MAX = 2000 };
+constexpr int CHANGED_PLAY_MAX = 2000;
 
 struct changed_play {
     uint64_t id;          /* a seq, normally of its first void; 0: there is no such play */

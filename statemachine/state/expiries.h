@@ -23,7 +23,7 @@ struct hold_expiry {
     bool ended; /* this expiry will not happen; it waits to be removed from the list */
 };
 
-enum { EXPIRIES_MAX = 1 << 20 }; /* of a window, at 24 bytes each */
+constexpr int EXPIRIES_MAX = 1 << 20; /* of a window, at 24 bytes each */
 #define EXPIRIES_RECENT_MS (UINT64_C(64) * 86400000)
 
 /* A window. It starts as {0}, and its owner frees `list`. */

@@ -33,7 +33,7 @@ enum row {
 
 /* The most live sessions that are remembered for one player and provider. A bet in an older session
  * may have to name that session. */
-enum { VISITS_MAX = 32 };
+constexpr int VISITS_MAX = 32;
 
 static struct slice row_key(enum row row, struct slice name, struct slice suffix,
                             char out[static STORE_KEY_MAX])

@@ -62,7 +62,7 @@ static int rewind_session(const struct rewind *w, struct slice key, struct slice
 static int rewind_hold(const struct rewind *w, struct slice key, struct slice value,
                        struct fault *fault)
 {
-    enum { EXPIRES_OFFSET = 16 }; /* after seq and closed_by */
+    constexpr int EXPIRES_OFFSET = 16; /* after seq and closed_by */
     struct hold hold;
 
     if (hold_decode(w->s, value, &hold, fault) != 0) {

@@ -18,7 +18,7 @@
 
 #define NONE slice_of("")
 
-enum { QUEUE_ENTRY_BYTES = 16 };
+constexpr int QUEUE_ENTRY_BYTES = 16;
 
 static struct slice event_key(uint64_t number, char out[static STORE_KEY_MAX])
 {

@@ -31,7 +31,7 @@ enum {
     BLOCK_SLACK = 64, /* behind a buffer, so that a short copy can have a fixed length */
 };
 
-enum { BLOCK_PLACES_BITS = 12 };
+constexpr int BLOCK_PLACES_BITS = 12;
 
 struct block_writer {
     size_t room;

@@ -9,7 +9,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { PARTIAL_INDEX_MAX = 1 << 15 }; /* keys; an addition moves up to 512 KiB */
+constexpr int PARTIAL_INDEX_MAX = 1 << 15; /* keys; an addition moves up to 512 KiB */
 
 struct partial_index {
     struct bytes keys;  /* struct slice, ascending; the list owns their bytes */

@@ -16,7 +16,8 @@
 
 #include "statemachine/store/changes.h"
 
-enum { SLOW_READS_BYTES = 16 << 20 }; /* beyond this, the next slice starts with nothing kept */
+constexpr int SLOW_READS_BYTES = 16
+                                 << 20; /* beyond this, the next slice starts with nothing kept */
 
 /* Starts as {0}. */
 struct slow_reads {

@@ -11,7 +11,7 @@
 
 #include "statemachine/types/staff/note.h"
 
-enum { ACTIVITY_PLAYERS_MAX = 256 };
+constexpr int ACTIVITY_PLAYERS_MAX = 256;
 
 /* The query's payload. */
 struct activity_request {

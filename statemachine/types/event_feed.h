@@ -32,7 +32,7 @@ enum event_source {
 
 /* With this bit among the wanted sources, the query asks for players' segments. An item whose
  * player has a segment then has the bit in its source byte, and ends with the segment. */
-enum { EVENT_WITH_SEGMENT = 0x80 };
+constexpr int EVENT_WITH_SEGMENT = 0x80;
 
 /* The last item that has been read of each source. All zero is the start. */
 struct event_position {

@@ -12,7 +12,7 @@
 #include "statemachine/types/command.h"
 
 /* The reports' smallest period, so that a row of totals has one value of each label. */
-enum { LABEL_STEP_MS = 15 * 60 * 1000 };
+constexpr int LABEL_STEP_MS = 15 * 60 * 1000;
 
 struct label {
     struct slice name, value; /* each passes id_valid */

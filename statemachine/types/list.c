@@ -18,11 +18,11 @@ enum {
     HAS_UNHELD = 0x20,    /* i64 */
 };
 enum { SETTLE_STANDS = 1, SETTLE_IS_FINAL = 2 };
-enum { IS_AFTER_VOID = 4 }; /* beside the SETTLE_ bits: an i64 follows `provisional` */
+constexpr int IS_AFTER_VOID = 4; /* beside the SETTLE_ bits: an i64 follows `provisional` */
 /* Stands for ITEM_PENDING with `was_refused`. A struct confirmation follows. */
-enum { PENDING_REFUSED = HAS_UNHELD - 1 };
+constexpr int PENDING_REFUSED = HAS_UNHELD - 1;
 /* Stands for ITEM_HELD with a `hold_cause`, which follows as a byte. */
-enum { HELD_WITH_CAUSE = HAS_UNHELD - 2 };
+constexpr int HELD_WITH_CAUSE = HAS_UNHELD - 2;
 static_assert((int)ITEM_STATES <= (int)PENDING_REFUSED, "a state shares its byte with these bits");
 
 const char *item_state_name(enum item_state state)

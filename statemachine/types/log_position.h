@@ -8,7 +8,7 @@
 
 #define SKIP_RUNBOOK "docs/operating/differing-replicas.md#a-command-stops-every-node"
 
-enum { LOG_POSITION_TEXT_MAX = 128 };
+constexpr int LOG_POSITION_TEXT_MAX = 128;
 
 struct log_position {
     uint64_t index;       /* of the entry */

@@ -13,7 +13,7 @@
 
 #include "statemachine/types/texts.h"
 
-enum { LAST_DAY = 2932896 }; /* 9999-12-31 */
+constexpr int LAST_DAY = 2932896; /* 9999-12-31 */
 
 bool rate_value_valid(struct decimal value)
 {

@@ -34,7 +34,7 @@ enum { NODES = 3, CONNECTIONS = 8, BATCH = 1024, STEADY_PER_S = 200, QUIET_S = 1
 enum { PARTS = 10, PARTS_BEFORE_LATENCY = 5 };
 
 static const char *const threads[] = {"florind", "checkpointer", "reports", "civetweb-worker"};
-enum { THREADS = sizeof threads / sizeof threads[0] };
+constexpr int THREADS = sizeof threads / sizeof threads[0];
 
 struct bench {
     struct cluster cluster;

@@ -8,7 +8,7 @@
 #include "tests/bench/load/load.h"
 #include "tests/bench/pauses.h"
 
-enum { CONNECTIONS = 64 };
+constexpr int CONNECTIONS = 64;
 
 struct steady {
     struct load load;

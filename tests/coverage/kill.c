@@ -10,7 +10,7 @@
 
 #include "tests/coverage/counters.h"
 
-enum { SAVE_TIMEOUT_MS = 10000 };
+constexpr int SAVE_TIMEOUT_MS = 10000;
 
 static bool is_covered_node(pid_t pid)
 {

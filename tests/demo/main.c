@@ -7,7 +7,7 @@
 #include "statemachine/base/split.h"
 #include "tests/demo/demo.h"
 
-enum { SECONDS_MAX = 86400 };
+constexpr int SECONDS_MAX = 86400;
 
 int main(int argc, char **argv)
 {

@@ -5,7 +5,7 @@
 
 #include "tests/demo/demo.h"
 
-enum { ROUND_EVERY_MS = 20 };
+constexpr int ROUND_EVERY_MS = 20;
 
 static bool one_in(uint32_t n)
 {

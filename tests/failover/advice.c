@@ -1,6 +1,6 @@
 #include "tests/failover/advice.h"
 
-enum { ROUNDS_MAX = 40 };
+constexpr int ROUNDS_MAX = 40;
 
 /* Whether the attempt has no majority that is in it or can still follow. */
 static bool lacks_majority(const struct model *m, const struct world *w, unsigned shard,

@@ -42,7 +42,7 @@ static enum site_refusal omitted;
  *   five    three voters and five standbys
  *
  * --mutants explores only the first QUICK_LAYOUTS of them. */
-enum { QUICK_LAYOUTS = 4 };
+constexpr int QUICK_LAYOUTS = 4;
 
 static const struct layout layouts[] = {
     {"flaws", 1, 1, 3, 1, .flaws = true},
@@ -62,7 +62,7 @@ struct state {
     enum site_step step;
 };
 
-enum { TRIED_MAX = 1 << 12 };
+constexpr int TRIED_MAX = 1 << 12;
 
 struct search {
     struct model model;
@@ -420,7 +420,7 @@ static void print_run(struct model *m, struct world *w, unsigned *seed, node_set
 
 static int print_path(struct model *m, unsigned seed)
 {
-    enum { MOVES = 20 };
+    constexpr int MOVES = 20;
     struct world w = {.excused = 0};
     node_set dead = 0;
 

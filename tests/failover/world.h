@@ -58,7 +58,7 @@ struct decision {
     node_set refused, instead; /* the hosts of the shards that were refused, and their way out */
 };
 
-enum { ADVISED_BITS = 20 };
+constexpr int ADVISED_BITS = 20;
 
 struct model {
     struct layout layout;

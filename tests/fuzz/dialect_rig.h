@@ -18,7 +18,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum { COMMANDS_PER_LEDGER = 300 };
+constexpr int COMMANDS_PER_LEDGER = 300;
 
 /* Also serves as the secret of the other algorithms. */
 static const char public_key[] =

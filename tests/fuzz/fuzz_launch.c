@@ -11,7 +11,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum { VALUES = 4096 };
+constexpr int VALUES = 4096;
 
 /* Clears *out, which must hold JSON. */
 static void check_json(struct bytes *out)

@@ -11,7 +11,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-enum { PEER = 2 };
+constexpr int PEER = 2;
 
 static const char snapshot[] = "snapshot";
 

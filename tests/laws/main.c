@@ -11,7 +11,7 @@
  * - a law finds no violation at the older feature level whose rules break it. */
 #include "tests/laws/laws.h"
 
-enum { FULL_RUN_TRIALS = 500 }; /* a shorter run may miss a case by chance */
+constexpr int FULL_RUN_TRIALS = 500; /* a shorter run may miss a case by chance */
 
 static const struct law *const laws[] = {&law_undo,
                                          &law_netting,

@@ -4,7 +4,7 @@
 #include "statemachine/machine_private.h"
 #include "tests/laws/laws.h"
 
-enum { WINS_MAX = 3 };
+constexpr int WINS_MAX = 3;
 
 /* Bets and settles. *before is from between the two. Returns the amount in minor units, or 0. */
 static int64_t settle(struct trial *t, struct books *before)

@@ -5,7 +5,7 @@
 
 #include "statemachine/types/command.h"
 
-enum { STATS_CASES_MAX = 512 };
+constexpr int STATS_CASES_MAX = 512;
 
 /* What the trials of mix/ draw. */
 enum feature {

@@ -5,7 +5,7 @@
 
 #include "tests/sim/sim_store.h"
 
-enum { HOUR_MS = 3600000 };
+constexpr int HOUR_MS = 3600000;
 
 /* ---- Patterns ---- */
 

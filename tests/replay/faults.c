@@ -13,9 +13,8 @@
 
 #define FAULT_TEXT "store: the injected read failure"
 
-enum {
-    AUDITED_COMMANDS_MAX = 100
-}; /* an audit reads the whole state, so only short logs have one */
+constexpr int AUDITED_COMMANDS_MAX =
+    100; /* an audit reads the whole state, so only short logs have one */
 enum { FRAMES_MAX = 24, PATH_FRAMES = 10 };
 
 struct attempt {

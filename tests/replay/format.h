@@ -17,7 +17,7 @@
 #include "statemachine/machine.h"
 
 enum event_kind { EVENT_COMMAND = 'c', EVENT_QUERY = 'q', EVENT_END = 'e', EVENT_STATE = 's' };
-enum { EVENT_NEW_EDGE = 0x80 };
+constexpr int EVENT_NEW_EDGE = 0x80;
 
 /* FNV-1a, so that the check shares no code with the product. */
 static inline uint32_t log_hash(const uint8_t *data, size_t len)

@@ -52,7 +52,7 @@ void replica_close(struct replica *r);
 /* Runs the event read last. False, with a report, if the result differs from the saved one. */
 bool replica_play(struct replica *r, const struct log *log, const struct event *e);
 
-enum { FAULTS_PATHS = 1 << 20 };
+constexpr int FAULTS_PATHS = 1 << 20;
 
 /* A step is an entry, a query between entries, or an audit in place of a state event. By default
  * only audits and steps that reached a new edge are tried, and one read for each call path. */

@@ -9,7 +9,7 @@
 /* stage ID FILE DIFFERENCES FIRST LAST, or: as NAME save ID FILE DIFFERENCES|- */
 bool run_save_step(struct run *r, struct words *w, struct command *c)
 {
-    enum { BLOB_BYTES = 4 + 1 };
+    constexpr int BLOB_BYTES = 4 + 1;
     bool is_part = strcmp(w->word[0], "stage") == 0;
     struct save_step step = {.data = slice_of("summary")};
     struct bytes all = {0};

@@ -16,7 +16,7 @@ static bool read_revision(struct run *r, struct fixture *f, struct slice player,
 /* if NUMBER|seen|current COMMAND ... */
 bool run_if_revision(struct run *r, struct words *w, struct command *c)
 {
-    enum { PREFIX = 2 };
+    constexpr int PREFIX = 2;
     const bool is_current = w->n_command > PREFIX && strcmp(w->word[1], "current") == 0;
     uint64_t revision = r->seen_revision;
     bool known;

@@ -106,7 +106,7 @@ static const char *a_short_segment_without_a_mark_starts(enum mutant mutant)
 /* The power goes at each step of an installed snapshot, and of the first append after it. */
 static const char *a_crash_is_no_lost_end(enum mutant mutant)
 {
-    enum { SEEDS = 8 };
+    constexpr int SEEDS = 8;
     const struct log_snapshot installed = {.index = 100, .term = 2};
     const struct log_entry next = {101, 2, LOG_COMMAND, (const uint8_t *)"12345678", 8};
     bool done = false, starts = true;

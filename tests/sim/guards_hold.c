@@ -242,7 +242,7 @@ static bool opens_after_flip(enum mutant mutant, uint64_t segment, size_t offset
 
 static const char *a_start_drops_a_damaged_hold(enum mutant mutant)
 {
-    enum { SNAPSHOT_SEGMENT = 6 };
+    constexpr int SNAPSHOT_SEGMENT = 6;
 
     if (!opens_after_flip(mutant, HELD_SEGMENT, HELD_OFFSET) ||
         !opens_after_flip(mutant, HELD_SEGMENT + 1, 20)) {

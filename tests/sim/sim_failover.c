@@ -10,7 +10,7 @@
 #include "tests/sim/sim_upgrade.h"
 
 /* The simulated network has no generations, so the nodes stay down until no old frame is left. */
-enum { DOWN_US = 4000000 };
+constexpr int DOWN_US = 4000000;
 
 enum { GENERATION = 1, OLD_VOTER = SIM_NODES_MAX + 1, MEET_EVERY_US = 50000, MEETINGS = 200 };
 

@@ -3,7 +3,7 @@
 #include "statemachine/machine_private.h"
 #include "tests/unit/support/filter_copy.h"
 
-enum { FIRST_BYTES = 128 };
+constexpr int FIRST_BYTES = 128;
 
 void filter_options(const struct node *n, struct machine_options *options)
 {

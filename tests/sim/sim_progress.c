@@ -105,7 +105,7 @@ static bool needs_snapshot(const struct world *w, const struct node *n)
 /* A backlog above this can take half of the bound. Some profiles send one entry a round trip. */
 static uint64_t far_entries(const struct world *w)
 {
-    enum { FAR_ENTRIES = 200 };
+    constexpr int FAR_ENTRIES = 200;
     const struct profile *p = &w->profile;
     const uint64_t round_trips = bound_us(w) / 2 / (2 * p->net_max_us + p->disk_max_us + 1);
 

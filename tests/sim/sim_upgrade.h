@@ -16,7 +16,7 @@
 #define SIM_DIALECT_GATEWAY  "psp"    /* shared_ids */
 #define SIM_PLATFORM         "office"
 #define SIM_PLATFORM_KEY     "staff"
-enum { SIM_MAX_WIN_MINOR = 3500 };
+constexpr int SIM_MAX_WIN_MINOR = 3500;
 bool upgrade_has_principals(const struct world *w);
 
 #define SIM_REVIEW_PROVIDER "casino" /* like "arcade", with review_settles; created at level 3 */

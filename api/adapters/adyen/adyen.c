@@ -17,7 +17,7 @@
 #include "statemachine/types/dialect/unallocated_entry.h"
 
 enum { OPTION_LIVEMODE };
-enum { CURRENCY_LEN = 3 };
+constexpr int CURRENCY_LEN = 3;
 
 /* The signed values, in the order of signing. Nothing else of a request is authentic. */
 enum field { PSP, ORIGINAL, MERCHANT, REFERENCE, VALUE, CURRENCY, CODE, SUCCESS, FIELDS };

@@ -11,7 +11,7 @@
 
 #include "statemachine/base/split.h"
 
-enum { ERROR_CODE_MAX = 5 }; /* as in "V.30" */
+constexpr int ERROR_CODE_MAX = 5; /* as in "V.30" */
 
 static void write_player(const struct launch *l, struct writer *w)
 {

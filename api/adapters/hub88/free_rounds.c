@@ -8,7 +8,7 @@
 
 #define FREEBET "/operator/generic/v2/freebet/"
 
-enum { PAGE_SIZE = 80 };
+constexpr int PAGE_SIZE = 80;
 
 static void request_offers(struct provider_request *r)
 {

@@ -7,7 +7,8 @@
 extern const struct launcher hub88_launcher;
 extern const struct issuer hub88_issuer;
 
-enum { HUB88_SCALE = 5 }; /* the decimal places of Hub88's integer amounts, in every currency */
+constexpr int HUB88_SCALE =
+    5; /* the decimal places of Hub88's integer amounts, in every currency */
 
 /* hub88_begin sets the path and opens the JSON body. hub88_sign closes the body and signs it. */
 void hub88_begin(struct provider_request *r, const char *path);

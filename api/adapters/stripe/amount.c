@@ -3,7 +3,7 @@
 
 #include "api/adapters/stripe/stripe.h"
 
-enum { CURRENCY_LEN = 3 };
+constexpr int CURRENCY_LEN = 3;
 
 /* The decimal places of Stripe's integer amounts. ISK and UGX have no fractions, but Stripe still
  * gives them in hundredths. */

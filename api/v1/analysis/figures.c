@@ -11,7 +11,7 @@
 #include "api/v1/render.h"
 #include "api/v1/resume.h"
 
-enum { FIGURES_MAX = 500 }; /* bets may wait while the main loop encodes these */
+constexpr int FIGURES_MAX = 500; /* bets may wait while the main loop encodes these */
 
 static const char *const names[MEASURES] = {
     [SUM_BETS] = "bets",

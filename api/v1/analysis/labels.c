@@ -13,7 +13,7 @@
 #include "statemachine/base/split.h"
 #include "statemachine/types/label.h"
 
-enum { LISTED_MAX = 1000 };
+constexpr int LISTED_MAX = 1000;
 
 static void put_label(struct writer *w, struct slice name, struct slice value, uint64_t since_ms)
 {

@@ -12,7 +12,7 @@
 #include "api/v1/listing.h"
 #include "statemachine/types/shard/shard.h"
 
-enum { SEARCHED_MAX = 2000000 }; /* entries of one shard */
+constexpr int SEARCHED_MAX = 2000000; /* entries of one shard */
 
 /* ---- Lists ---- */
 

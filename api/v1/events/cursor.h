@@ -5,7 +5,7 @@
 
 #include "statemachine/types/event_feed.h"
 
-enum { EVENT_CURSOR_MAX = 7 * 21 };
+constexpr int EVENT_CURSOR_MAX = 7 * 21;
 
 struct event_cursor {
     struct event_position position;

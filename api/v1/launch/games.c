@@ -5,7 +5,7 @@
 #include "api/v1/launch/handlers.h"
 #include "consensus/os/system_clock.h"
 
-enum { PAGE_DEFAULT = 100 };
+constexpr int PAGE_DEFAULT = 100;
 
 static int require(struct exchange *x, const char *name, const char *value)
 {

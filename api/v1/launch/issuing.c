@@ -26,7 +26,7 @@
 #include "consensus/os/system_clock.h"
 #include "statemachine/types/dialect/play.h"
 
-enum { PAGES_MAX = 25 };
+constexpr int PAGES_MAX = 25;
 
 void issuing_release(struct issuing *job)
 {

@@ -14,7 +14,7 @@
 
 /* Only a few requests with large bodies are served at a time. This limit keeps a request that waits
  * for a hung provider from being one of them. */
-enum { BODY_MAX = 16 << 10 };
+constexpr int BODY_MAX = 16 << 10;
 
 struct attempt {
     struct exchange *x;

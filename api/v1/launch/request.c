@@ -91,7 +91,7 @@ static const struct {
     {"table", AT(launch.table), is_table, "an id from GET /v1/tables"},
 };
 
-enum { TEXTS = sizeof texts / sizeof *texts };
+constexpr int TEXTS = sizeof texts / sizeof *texts;
 
 /* An empty text counts as absent. */
 static int read_texts(const struct value *body, struct launch_request *r, struct problem *problem)

@@ -21,7 +21,7 @@
 #include "api/v1/lookups/broadcast.h"
 #include "api/v1/render.h"
 
-enum { LIMIT_DEFAULT = 100 };
+constexpr int LIMIT_DEFAULT = 100;
 
 struct found {
     struct refusal refusal;

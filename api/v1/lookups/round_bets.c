@@ -6,7 +6,7 @@
 
 #include <sys/param.h>
 
-enum { FOLLOWED_MAX_BYTES = 1000 * sizeof(uint64_t) };
+constexpr int FOLLOWED_MAX_BYTES = 1000 * sizeof(uint64_t);
 
 void round_bets_note(struct round_bets *bets, const struct listed *listed)
 {

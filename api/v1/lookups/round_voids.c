@@ -6,7 +6,7 @@
 #include "api/v1/lookups/round_bets.h"
 #include "api/v1/render.h"
 
-enum { VOIDS_SHOWN_MAX = 10 };
+constexpr int VOIDS_SHOWN_MAX = 10;
 
 struct search {
     struct slice round;

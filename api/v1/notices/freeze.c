@@ -8,7 +8,7 @@
 #include "api/v1/listing.h"
 #include "api/v1/staff/timeline.h"
 
-enum { EVENTS_READ = 200 };
+constexpr int EVENTS_READ = 200;
 
 static void note_event(struct listing *l, const struct listed *listed)
 {

@@ -16,7 +16,7 @@
 #include "statemachine/types/metadata.h"
 #include "statemachine/types/texts.h"
 
-enum { OTHER_SHARD_WAIT_MS = 1500 }; /* for each query; outlasts the election after a crash */
+constexpr int OTHER_SHARD_WAIT_MS = 1500; /* for each query; outlasts the election after a crash */
 
 static void note_sent_back(struct listing *l, const struct listed *listed)
 {

@@ -5,7 +5,7 @@
 
 #include "api/v1/render.h"
 
-enum { DUPLICATES_SHOWN_MAX = 5 };
+constexpr int DUPLICATES_SHOWN_MAX = 5;
 
 /* A key without the scope read must not get a player's history this way. */
 static void write_notice(struct writer *w, const struct notice *n, bool may_read)

@@ -6,7 +6,7 @@
 #include "api/v1/listing.h"
 
 /* Each row with notices costs several queries. */
-enum { ROWS_WITH_NOTICES_MAX = 100 };
+constexpr int ROWS_WITH_NOTICES_MAX = 100;
 
 /* The state of one page. Begin with zeros, and release it at the end. */
 struct rows {

@@ -8,7 +8,7 @@
 #include "statemachine/files/scratch.h"
 #include "api/v1/xlsx.h"
 
-enum { BLOCK_BYTES = 16 << 10 };
+constexpr int BLOCK_BYTES = 16 << 10;
 
 int differences_format(struct exchange *x, const char *text, enum differences_format *out)
 {

@@ -30,7 +30,7 @@
 #include "api/v1/render.h"
 
 enum { RUNNING_MAX = 2, BLOCK_BYTES = 16 << 10, RESULT_ID_BYTES = 16, SAVED_PAGE = 100 };
-enum { WARNING_BYTES_MAX = 2000 }; /* proxies limit the size of headers */
+constexpr int WARNING_BYTES_MAX = 2000; /* proxies limit the size of headers */
 
 struct job {
     crypto_generichash_state digest; /* of the statement */

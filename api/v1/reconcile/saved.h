@@ -11,7 +11,7 @@
 #include "statemachine/types/staff/reconciliation.h"
 
 /* A key with scopes needs one of these to save or resolve. */
-enum { SCOPES_RECONCILE = SCOPE_PAYMENTS | SCOPE_CORRECTIONS };
+constexpr int SCOPES_RECONCILE = SCOPE_PAYMENTS | SCOPE_CORRECTIONS;
 
 /* A result to be saved. All slices are borrowed. */
 struct saving {

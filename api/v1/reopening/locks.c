@@ -28,7 +28,7 @@ static const char lock_reason[] =
     "After a restore, the order of resent transactions may have changed this player's cash. "
     "Do not unlock until finance has checked it.";
 
-enum { LOCKS_PER_TICKET = 100 };
+constexpr int LOCKS_PER_TICKET = 100;
 
 static GHashTable *new_set(void)
 {

@@ -6,7 +6,7 @@
 #include "api/v1/reopening/handlers.h"
 #include "statemachine/types/reopening/rejection.h"
 
-enum { PAGE_DEFAULT = 100 };
+constexpr int PAGE_DEFAULT = 100;
 
 static void write_rejection(struct writer *w, struct rejection r)
 {

@@ -3,7 +3,7 @@
 #include "statemachine/files/scratch.h"
 #include "api/v1/reports/output.h"
 
-enum { PIECE_BYTES = 64 << 10 };
+constexpr int PIECE_BYTES = 64 << 10;
 
 struct csv_output {
     struct report_run *run;

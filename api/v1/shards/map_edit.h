@@ -8,7 +8,7 @@
 
 #include "api/request/shard_choice.h"
 
-enum { SHARD_WEIGHT_DEFAULT = 100 };
+constexpr int SHARD_WEIGHT_DEFAULT = 100;
 
 /* Holds pointers into itself: do not copy. */
 struct map_edit {

@@ -20,7 +20,7 @@
 
 #include "api/v1/shards/conflicts.h"
 
-enum { UNKNOWN_SEQ = 0 };
+constexpr int UNKNOWN_SEQ = 0;
 
 /* Keeps the earliest finding of the first shard that has any. `first_seq` is the record that a
  * restore must stop before. */

@@ -16,7 +16,7 @@
 #include "consensus/os/system_clock.h"
 #include "statemachine/base/split.h"
 
-enum { PROBE_MAX_MS = 3000 };
+constexpr int PROBE_MAX_MS = 3000;
 
 enum probe { PROBE_SILENT, PROBE_SAME, PROBE_RIVAL, PROBE_BUSY };
 

@@ -5,7 +5,7 @@
 #include "api/codec/problem.h"
 #include "api/http/outbound.h"
 
-enum { FETCH_BYTES_MAX = 256 << 10 };
+constexpr int FETCH_BYTES_MAX = 256 << 10;
 
 struct fetch {
     const char *what; /* for messages: "token endpoint" */

@@ -8,7 +8,7 @@
  * missing, empty, left out because the person has too many groups, or had only other groups. */
 #include "api/v1/sso/groups.h"
 
-enum { NAMES_TEXT_MAX = 90 };
+constexpr int NAMES_TEXT_MAX = 90;
 
 /* A claim's name may itself have dots, as a URL or a client id does, so `path` cannot simply be
  * split at each dot. */

@@ -6,7 +6,7 @@
 #include "api/codec/problem.h"
 #include "api/codec/value.h"
 
-enum { SSO_CLOCK_SKEW_S = 60 };
+constexpr int SSO_CLOCK_SKEW_S = 60;
 
 struct id_token_expected {
     const char *issuer, *audience, *nonce;

@@ -40,7 +40,7 @@ static const struct {
     {{"prompt", FIELD_SKIP, AT(prompt), false}, "login"},
 };
 
-enum { TEXTS = sizeof texts / sizeof *texts };
+constexpr int TEXTS = sizeof texts / sizeof *texts;
 
 static char **text_of(struct sso_settings *s, size_t i)
 {

@@ -3,7 +3,7 @@
 
 #include <stdio.h>
 
-enum { PAGE = 1000 };
+constexpr int PAGE = 1000;
 
 int all_keys_visit(struct exchange *x, void (*visit)(void *context, const struct key_info *key),
                    void *context)

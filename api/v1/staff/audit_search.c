@@ -22,7 +22,7 @@
 
 static const char *const columns[] = {"number", "at",      "principal", "role",   "key",    "from",
                                       "call",   "subject", "outcome",   "detail", "request"};
-enum { COLUMNS = sizeof columns / sizeof *columns };
+constexpr int COLUMNS = sizeof columns / sizeof *columns;
 
 static void write_csv(struct listing *l, const struct listed *listed)
 {

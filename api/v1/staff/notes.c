@@ -8,7 +8,7 @@
 #include "api/v1/staff/handlers.h"
 #include "statemachine/types/staff/note.h"
 
-enum { PAGE_DEFAULT = 100 };
+constexpr int PAGE_DEFAULT = 100;
 
 static void put_note(struct writer *w, const struct note *note)
 {

@@ -15,7 +15,7 @@
 #include "api/v1/render.h"
 #include "statemachine/types/staff/effects.h"
 
-enum { FIRST_READ = 8 }; /* few requests book more entries than these */
+constexpr int FIRST_READ = 8; /* few requests book more entries than these */
 
 struct total {
     wide_sum cash_minor, bonus_minor, debt_minor, written_off_minor, released_minor;

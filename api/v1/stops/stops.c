@@ -17,7 +17,7 @@
 
 #define AT(member) offsetof(struct command, member)
 
-enum { REPORTS_WAIT_MS = 1000 }; /* for all shards together */
+constexpr int REPORTS_WAIT_MS = 1000; /* for all shards together */
 
 static void write_stop(struct writer *w, const struct stop *stop)
 {

@@ -9,7 +9,7 @@
  * decides what giving up means. */
 #include "cluster-config/ctl/base/wait.h"
 
-enum { RESTARTS_MAX = 3 };
+constexpr int RESTARTS_MAX = 3;
 
 struct ctl_wait ctl_wait_begin(const struct ctl *ctl, uint64_t idle_ms)
 {

@@ -12,7 +12,7 @@
 
 #include "cluster-config/ctl/base/ctl.h"
 
-enum { CTL_WAIT_IDLE_MS = 10 * 60 * 1000 };
+constexpr int CTL_WAIT_IDLE_MS = 10 * 60 * 1000;
 
 /* How far a job is, in any unit that stays the same during a stage. */
 struct ctl_work {

@@ -13,7 +13,7 @@
 #include "api/codec/value.h"
 #include "cluster-config/ctl/client/client.h"
 
-enum { CHAIN_PAGE_ITEMS = 1000 };
+constexpr int CHAIN_PAGE_ITEMS = 1000;
 
 enum chain_kind { CHAIN_LEDGER, CHAIN_AUDIT };
 

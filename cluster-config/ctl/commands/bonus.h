@@ -5,7 +5,7 @@
 
 #include "cluster-config/ctl/commands/money.h"
 
-enum { DAY_S = 86400 };
+constexpr int DAY_S = 86400;
 
 int ctl_required_number(const struct ctl *ctl, const char *option, uint64_t least, uint64_t most,
                         uint64_t *number);

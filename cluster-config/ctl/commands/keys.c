@@ -21,7 +21,7 @@
 #include "cluster-config/ctl/commands/key_rights.h"
 #include "cluster-config/ctl/shard/select.h"
 
-enum { PATH_BYTES = 512 };
+constexpr int PATH_BYTES = 512;
 
 /* The file that has the key's credential already, or NULL. */
 static const char *credential_file(const struct ctl *ctl)

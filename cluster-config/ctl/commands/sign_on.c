@@ -6,7 +6,7 @@
 #include "cluster-config/ctl/commands/ctl_named.h"
 #include "statemachine/base/split.h"
 
-enum { ADDRESS_MAX = 16384 };
+constexpr int ADDRESS_MAX = 16384;
 
 /* Copies a query parameter of `address` into `body`. False if it is missing. */
 static bool copy_parameter(struct slice address, const char *name, json_t *body)

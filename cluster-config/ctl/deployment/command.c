@@ -4,7 +4,7 @@
 
 #include "cluster-config/ctl/deployment/plan.h"
 
-enum { FACTS_BYTES_MAX = 16 << 20 };
+constexpr int FACTS_BYTES_MAX = 16 << 20;
 
 static size_t read_limited(void *buffer, size_t size, void *remaining_bytes)
 {

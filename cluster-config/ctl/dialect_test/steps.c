@@ -7,7 +7,7 @@
  * first failure, its later steps send nothing, so the report names that first failure. */
 #include "cluster-config/ctl/dialect_test/checklist.h"
 
-enum { CONCURRENT_COPIES = 8 };
+constexpr int CONCURRENT_COPIES = 8;
 
 void step_require(struct trial *t, const char *what, int rc)
 {

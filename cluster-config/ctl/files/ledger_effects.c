@@ -29,7 +29,7 @@ enum kind {
     KIND_DECISION, /* its effect depends on what the ledger had before it, so nobody resends it */
 };
 
-enum { ORDER_TEXT_MAX = sizeof "18446744073709551615" };
+constexpr int ORDER_TEXT_MAX = sizeof "18446744073709551615";
 
 #define BOOKED_ORDER (UINT64_C(1) << 63) /* added to the seq of a booked entry */
 #define ROW_BY_SEQ   "seq"               /* then a space, which no id has */

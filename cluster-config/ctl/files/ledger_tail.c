@@ -25,7 +25,7 @@
 #include "cluster-config/ctl/client/chain.h"
 #include "cluster-config/ctl/files/ledger_effects.h"
 
-enum { ENTRIES_MAX = 1000000 };
+constexpr int ENTRIES_MAX = 1000000;
 
 static int write_entries(struct ctl *ctl, int fd, size_t *n)
 {

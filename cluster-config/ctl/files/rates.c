@@ -43,7 +43,7 @@ static int read_day(const struct ctl *ctl, const char *option, int64_t *day)
 
 static void name_skipped(json_t *skipped)
 {
-    enum { LINE_BYTES = 400 };
+    constexpr int LINE_BYTES = 400;
     char codes[2 * LINE_BYTES] = "";
 
     for (void *at = json_object_iter(skipped); at != NULL;) {

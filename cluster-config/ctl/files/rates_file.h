@@ -8,7 +8,7 @@
 
 #include "statemachine/files/csv/table.h"
 
-enum { RATES_FILE_MAX = 100000 }; /* a file with more rates to keep is refused */
+constexpr int RATES_FILE_MAX = 100000; /* a file with more rates to keep is refused */
 
 struct rates_options {
     struct csv_options csv;

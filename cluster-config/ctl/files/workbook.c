@@ -30,7 +30,7 @@ static const unsigned char script[] = {
 #embed "workbook.py" suffix(, 0)
 };
 
-enum { SCRIPT_FILES = 4 };
+constexpr int SCRIPT_FILES = 4;
 
 /* `files` become the script's descriptors 0 to 3. Returns its wait status, or -1 with the fault. */
 static int run_script(FILE *const files[static SCRIPT_FILES], struct workbook_options options,

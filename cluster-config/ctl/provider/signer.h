@@ -13,7 +13,7 @@ enum signer_scheme {
     SIGNER_RSA_SHA256,         /* PKCS #1 v1.5, base64 */
 };
 
-enum { SIGNER_TEXT_MAX = 700 }; /* base64 of 4,096 bits */
+constexpr int SIGNER_TEXT_MAX = 700; /* base64 of 4,096 bits */
 
 struct signer {
     enum signer_scheme scheme;

@@ -1,7 +1,7 @@
 /* Slotegrator's side of its callbacks. A bet is rolled back with the action `refund`. */
 #include "cluster-config/ctl/provider/protocol.h"
 
-enum { SIGNED_HEADERS = 3 };
+constexpr int SIGNED_HEADERS = 3;
 
 struct form_field {
     const char *name, *value; /* no value: the field is omitted */

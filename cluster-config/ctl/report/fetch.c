@@ -3,7 +3,7 @@
  * --timeout. */
 #include "cluster-config/ctl/report/report.h"
 
-enum { SILENCE_S = 900 }; /* a node prepares a download for up to 10 minutes */
+constexpr int SILENCE_S = 900; /* a node prepares a download for up to 10 minutes */
 
 struct fetch {
     json_int_t indexed[CTL_ENDPOINTS_MAX];

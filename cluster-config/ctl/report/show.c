@@ -1,6 +1,6 @@
 #include "cluster-config/ctl/report/report.h"
 
-enum { COLUMNS_MAX = 32 };
+constexpr int COLUMNS_MAX = 32;
 
 static bool is_headline(const char *name)
 {

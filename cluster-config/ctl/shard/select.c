@@ -17,7 +17,7 @@
 
 #include "cluster-config/ctl/shard/duplicates.h"
 
-enum { PROBE_TIMEOUT_MS = 1000 };
+constexpr int PROBE_TIMEOUT_MS = 1000;
 
 int ctl_shard_check_applied(const json_t *response)
 {

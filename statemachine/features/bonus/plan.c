@@ -21,7 +21,7 @@
 
 /* How many wins are split again when a stake is reversed. This bounds the time that one rollback
  * takes. Older wins of the leg keep their split. */
-enum { SPLIT_AGAIN_MAX = 256 };
+constexpr int SPLIT_AGAIN_MAX = 256;
 
 static struct account account_of(const struct money *m, enum account_kind kind)
 {

@@ -1,7 +1,7 @@
 /* QUERY_BONUSES, QUERY_WEIGHTS and QUERY_FREE_ROUNDS (types/bonus). */
 #include "statemachine/features/bonus/bonus.h"
 
-enum { BONUSES_SCANNED_MAX = 2000 }; /* for one page */
+constexpr int BONUSES_SCANNED_MAX = 2000; /* for one page */
 
 /* Reads a bonus. One that is past its expiry is shown as expired, even if the record of its end has
  * not been booked yet. */

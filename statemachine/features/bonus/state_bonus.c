@@ -15,7 +15,7 @@
 
 #include "statemachine/state/state_private.h"
 
-enum { NUMBER_KEY_BYTES = 9 };
+constexpr int NUMBER_KEY_BYTES = 9;
 
 static struct slice number_key(char kind, uint64_t number, char out[static NUMBER_KEY_BYTES])
 {

@@ -24,7 +24,7 @@
 
 /* The events of one payment share its id, so each kind of event has a step of its own. These steps
  * begin above those of the command types. */
-enum { STEP_OF_PAYMENT = STEP_OF_ITEM + 1 };
+constexpr int STEP_OF_PAYMENT = STEP_OF_ITEM + 1;
 
 struct attempt {
     struct rejection_name name;

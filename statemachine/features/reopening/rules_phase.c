@@ -47,7 +47,7 @@ void rules_restore(struct state *s, const struct command *c, struct decision *d)
  * listed since then. */
 static bool has_unchecked_player(const struct state *s, const struct command *c)
 {
-    enum { UNCHECKED_MAX = 1000 };
+    constexpr int UNCHECKED_MAX = 1000;
     struct waived listed[UNCHECKED_MAX];
     struct record record;
     struct player p;

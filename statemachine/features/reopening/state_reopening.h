@@ -25,7 +25,7 @@ struct rejection_name {
 };
 
 /* The step of the further names that a call of several items gets, one for the id of each item. */
-enum { STEP_OF_ITEM = 127 };
+constexpr int STEP_OF_ITEM = 127;
 
 /* A record that was booked although it failed a check. */
 struct waived {

@@ -15,7 +15,7 @@
 #include "statemachine/rules/related.h"
 #include "statemachine/state/settlement.h"
 
-enum { SEARCHED_MAX = 1000 };
+constexpr int SEARCHED_MAX = 1000;
 
 struct sum {
     const struct money *settle;

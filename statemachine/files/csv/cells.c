@@ -12,7 +12,7 @@
 #include <inttypes.h>
 #include <strings.h>
 
-enum { EXCERPT_MAX = 40 };
+constexpr int EXCERPT_MAX = 40;
 
 int csv_excerpt(struct slice text, size_t max)
 {

@@ -9,7 +9,7 @@
 #include <ctype.h>
 #include <regex.h>
 
-enum { WORDS_BYTES_MAX = 128 };
+constexpr int WORDS_BYTES_MAX = 128;
 
 static bool is_in_word(unsigned char c)
 {

@@ -4,7 +4,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { CSV_NARROW_MAX = 128 };
+constexpr int CSV_NARROW_MAX = 128;
 
 /* UTF-8 `text` with its full-width ASCII characters and ideographic spaces replaced by ASCII.
  * Returns `buffer` or `text`. A text of CSV_NARROW_MAX bytes or more is left as it is. */

@@ -82,7 +82,7 @@ static bool are_names(const struct csv_table *t, const struct slice *cells, int 
 /* Whether a row of one cell is a header that was written with another separator. */
 static bool splits_into_names(const struct csv_table *t, struct slice line)
 {
-    enum { LINE_BYTES_MAX = 4096 };
+    constexpr int LINE_BYTES_MAX = 4096;
     struct slice cells[CSV_COLUMNS_MAX];
     char copy[LINE_BYTES_MAX], *rest = copy;
     int n = 0;

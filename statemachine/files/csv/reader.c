@@ -394,7 +394,7 @@ enum text_kind { TEXT_ASCII, TEXT_UTF8, TEXT_OTHER };
 
 static enum text_kind kind_of_text(FILE *file)
 {
-    enum { CHARACTER_BYTES_MAX = 4 };
+    constexpr int CHARACTER_BYTES_MAX = 4;
     unsigned char block[BLOCK_BYTES];
     enum text_kind kind = TEXT_ASCII;
     size_t len = 0, n;

@@ -17,7 +17,7 @@
 #include "statemachine/files/csv/causes.h"
 #include "statemachine/files/csv/headers.h"
 
-enum { PLACES_MAX = 18 };
+constexpr int PLACES_MAX = 18;
 
 static const char minor_units[] = CSV_WORD(
     "cents?|cts?|centimes|centavos|minor(units?)?|subunits?|pence|penn(y|ies)|kopecks?|"

@@ -4,7 +4,7 @@
 
 #include "statemachine/files/csv/table.h"
 
-enum { CSV_NO_UNIT = -1 };
+constexpr int CSV_NO_UNIT = -1;
 
 #define CSV_UNIT_OPTION "--amount-scale N" /* as in struct csv_cause */
 

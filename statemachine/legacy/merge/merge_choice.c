@@ -12,7 +12,7 @@
 #include "statemachine/legacy/merge/merge_private.h"
 #include "statemachine/state/state_dialect.h"
 
-enum { SEARCHED_MAX = 10000 }; /* records after a deposit */
+constexpr int SEARCHED_MAX = 10000; /* records after a deposit */
 
 bool merge_was_unallocated(const struct adoptee *a)
 {

@@ -8,7 +8,7 @@
  * reversed. */
 #include "statemachine/legacy/merge/merge_private.h"
 
-enum { ITEMS_PER_COMMAND = 256 };
+constexpr int ITEMS_PER_COMMAND = 256;
 
 void merge_count(struct adoptee *a, struct slice digest)
 {

@@ -11,7 +11,7 @@
 #include "statemachine/rules/stake/stake.h"
 #include "statemachine/state/settlement.h"
 
-enum { SEARCHED_MAX = CHANGED_PLAY_MAX / 2 - 1 }; /* for each search */
+constexpr int SEARCHED_MAX = CHANGED_PLAY_MAX / 2 - 1; /* for each search */
 
 struct found {
     uint64_t seqs[CHANGED_PLAY_MAX];

@@ -20,7 +20,7 @@
 #include "statemachine/state/state_shard.h"
 #include "statemachine/types/texts.h"
 
-enum { INDEXED_PER_COMMAND = 4096 }; /* records; bounds the time of one apply */
+constexpr int INDEXED_PER_COMMAND = 4096; /* records; bounds the time of one apply */
 
 /* Level 2 did not list a payment's records, so this searches the ledger backwards for them, a
  * limited number for each command. Returns true once all records from `seq` on are listed. */

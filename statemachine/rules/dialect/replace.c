@@ -18,7 +18,7 @@
 #include "statemachine/rules/dialect/wallet.h"
 #include "statemachine/types/dialect/foreign_id.h"
 
-enum { SEARCHED_MAX = 10000 }; /* records of a player; bounds the time of one apply */
+constexpr int SEARCHED_MAX = 10000; /* records of a player; bounds the time of one apply */
 
 /* Whether staff have booked something under the event's id. */
 static bool find_staff_entry(struct event *e, struct entry_ref *entry)

@@ -8,7 +8,7 @@
 #include "statemachine/rules/stake/stake.h"
 
 /* An item may bring further records, such as the conversion of a bonus. */
-enum { RECORDS_BESIDE_MAX = 4 * ITEMS_MAX };
+constexpr int RECORDS_BESIDE_MAX = 4 * ITEMS_MAX;
 
 static bool is_item(const struct record *r)
 {

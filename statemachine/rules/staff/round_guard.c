@@ -12,7 +12,7 @@
 #include "statemachine/rules/related.h"
 #include "statemachine/state/settlement.h"
 
-enum { SEARCHED_MAX = 1000 }; /* records of a round; bounds the time of one apply */
+constexpr int SEARCHED_MAX = 1000; /* records of a round; bounds the time of one apply */
 
 struct guarded {
     struct slice provider, player, name;

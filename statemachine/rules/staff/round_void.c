@@ -11,7 +11,7 @@
 #include "statemachine/rules/fees/request.h"
 #include "statemachine/rules/rules_money.h"
 
-enum { ROUND_RECORDS_MAX = 1000 }; /* bounds the time of one apply */
+constexpr int ROUND_RECORDS_MAX = 1000; /* bounds the time of one apply */
 
 /* The transactions to void, by seq. */
 struct round_records {

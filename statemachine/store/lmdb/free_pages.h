@@ -15,7 +15,7 @@
 
 /* LMDB's handle for its free list. Each key is the id of a transaction. Its value is a count,
  * followed by that many page numbers. */
-enum { FREE_TABLE = 0 };
+constexpr int FREE_TABLE = 0;
 
 /* Starts zeroed, and needs free_pages_release. */
 struct free_pages {

@@ -26,7 +26,7 @@
 struct store_lmdb;
 struct store_tree;
 
-enum { STORE_BAD_PAGE = MDB_KEYEXIST - 1 }; /* just outside the range of LMDB's own errors */
+constexpr int STORE_BAD_PAGE = MDB_KEYEXIST - 1; /* just outside the range of LMDB's own errors */
 
 /* Finds the address of the mapping and loads the free list. Call it once after opening, when the
  * reader has its transaction. Returns 0 or LMDB's error. */

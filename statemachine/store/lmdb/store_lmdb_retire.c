@@ -9,7 +9,7 @@
  * retired run. If a table runs short of slots, store_retired_drop frees a whole run at once. */
 #include "statemachine/store/lmdb/store_lmdb_work.h"
 
-enum { RECORDS_A_PAGE = 8 }; /* a run's blocks are sized so that eight fill a page */
+constexpr int RECORDS_A_PAGE = 8; /* a run's blocks are sized so that eight fill a page */
 
 void store_lmdb_allow_retiring(void *impl)
 {

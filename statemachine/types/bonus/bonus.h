@@ -138,7 +138,7 @@ void bonus_balance_append(struct bytes *out, struct bonus_balance balance);
 struct bonus_balance bonus_balance_take(struct cursor *in);
 
 /* The seq of QUERY_BONUSES. `after` is a page's `next` or 0; `state` is a filter or 0. */
-enum { BONUS_QUERY_STATE_SHIFT = 56 };
+constexpr int BONUS_QUERY_STATE_SHIFT = 56;
 static inline uint64_t bonus_query_seq(uint64_t after, unsigned state)
 {
     return after | (uint64_t)state << BONUS_QUERY_STATE_SHIFT;

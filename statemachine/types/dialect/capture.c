@@ -13,7 +13,7 @@
 #include "statemachine/types/texts.h"
 
 /* If `captured` or `doubted` is set, the row ends with three bytes: zero, and those two flags. */
-enum { TAIL_BYTES = 3 };
+constexpr int TAIL_BYTES = 3;
 
 void capture_hint_append(struct bytes *out, const struct capture_hint *hint)
 {

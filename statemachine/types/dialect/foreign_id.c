@@ -13,7 +13,7 @@
 
 #include "statemachine/types/command_spec.h"
 
-enum { READABLE_BYTES = 48 };
+constexpr int READABLE_BYTES = 48;
 
 struct slice foreign_id(struct slice id, char out[static ID_MAX + 1])
 {

@@ -24,7 +24,7 @@
 
 #include "statemachine/types/dialect/payment.h"
 
-enum { KEPT_MAX = 2000 }; /* on one shard */
+constexpr int KEPT_MAX = 2000; /* on one shard */
 
 struct kept_event {
     uint64_t number; /* counts a shard's kept events, from 1 */

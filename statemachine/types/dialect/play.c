@@ -131,7 +131,7 @@ struct play_step play_step_take(struct cursor *in)
 
 /* This bit in a wallet's scale, or in a step result's `tombstone` byte, says that an i64 bonus
  * amount follows. Bonuses need level 3, so a node that knows only level 2 never meets the bit. */
-enum { HAS_BONUS = 0x80 };
+constexpr int HAS_BONUS = 0x80;
 
 static void append_flagged(struct bytes *out, uint8_t value, int64_t bonus_minor)
 {

@@ -15,7 +15,7 @@
 
 /* This bit in the length of the previous key says that launch settings follow. No valid length has
  * the bit, so settings without them keep their level 2 encoding. */
-enum { HAS_LAUNCH = 0x8000 };
+constexpr int HAS_LAUNCH = 0x8000;
 
 static void key_append(struct bytes *out, struct slice key, unsigned flags)
 {

@@ -12,7 +12,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { DIALECT_KEY_MAX = 4096 };
+constexpr int DIALECT_KEY_MAX = 4096;
 
 /* The launch settings: what Florin needs for its own calls to the provider (feature level 3). The
  * order of both enums is stored. */
@@ -42,7 +42,7 @@ struct dialect_settings {
     struct launch_settings launch;
 };
 
-enum { EVOLUTION_GAME_WISE_BIT = 1 };
+constexpr int EVOLUTION_GAME_WISE_BIT = 1;
 
 /* Whether every bet gets a credit of its own, even a lost one. Only reports ask this. */
 static inline bool dialect_credits_each_bet(const struct dialect_settings *settings)

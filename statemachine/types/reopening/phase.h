@@ -41,7 +41,7 @@ enum opening {
     OPENINGS,
 };
 
-enum { OPENING_CHECKED_BYTES = 1 + 8 }; /* of a payload with a seq */
+constexpr int OPENING_CHECKED_BYTES = 1 + 8; /* of a payload with a seq */
 
 #define RESTORE_PRINCIPAL "florind" /* in the audit event of a restore */
 

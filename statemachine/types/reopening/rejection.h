@@ -18,7 +18,7 @@
 #include "statemachine/types/command.h"
 #include "statemachine/types/verdict.h"
 
-enum { REJECTIONS_MAX = 100000 }; /* unresolved at one time */
+constexpr int REJECTIONS_MAX = 100000; /* unresolved at one time */
 
 struct rejection {
     bool resolved;

@@ -17,7 +17,7 @@
 
 #include "statemachine/types/shard/shard.h"
 
-enum { CLAIM_PAGE_MAX = 256 };
+constexpr int CLAIM_PAGE_MAX = 256;
 
 /* Values are in the log. */
 enum claim_kind { CLAIM_PAYMENT = 1, CLAIM_GRANT = 2 };
@@ -44,7 +44,7 @@ struct sweep {
 
 /* With this as its `limit`, QUERY_SWEEP also returns the unallocated payments of gateways without
  * shared_ids. */
-enum { SWEEP_ALL_UNALLOCATED = 1 };
+constexpr int SWEEP_ALL_UNALLOCATED = 1;
 
 void sweep_append(struct bytes *out, const struct sweep *sweep);
 struct sweep sweep_take(struct cursor *in);

@@ -17,7 +17,7 @@
 #include "statemachine/types/dialect/payment.h"
 #include "statemachine/types/shard/shard.h"
 
-enum { HANDOVER_ENTRIES_MAX = 400 }; /* so that a handover fits in a command */
+constexpr int HANDOVER_ENTRIES_MAX = 400; /* so that a handover fits in a command */
 
 /* The first byte of the payload of COMMAND_HANDOVER. Values are in the log. */
 enum handover_step {

@@ -28,7 +28,7 @@ enum standing {
 /* If QUERY_OWNER has this `limit`, a holding follows the match in its answer.
  * QUERY_HOLDINGS answers each claim in its payload with a holding. If the shard lacks
  * the id, the standing means nothing. */
-enum { OWNER_WITH_HOLDING = 1 };
+constexpr int OWNER_WITH_HOLDING = 1;
 
 struct holding {
     enum standing standing;

@@ -4,7 +4,7 @@
 #include "statemachine/types/texts.h"
 
 enum { ONLY_HELD = 1, ALLOW_DEBT = 2 };
-enum { ROW_BYTES_MAX = 3 + ID_MAX + SHORT_ID_MAX + RECORD_ID_MAX + 2 * sizeof(uint64_t) + 2 };
+constexpr int ROW_BYTES_MAX = 3 + ID_MAX + SHORT_ID_MAX + RECORD_ID_MAX + 2 * sizeof(uint64_t) + 2;
 
 static_assert(BULK_PART_KEY_BYTES + BULK_PART_ROWS * ROW_BYTES_MAX <= PAYLOAD_MAX);
 

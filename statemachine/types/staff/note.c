@@ -13,7 +13,7 @@
 #include "statemachine/types/staff/reconciliation.h"
 #include "statemachine/types/texts.h"
 
-enum { BY_COMPLIANCE = 0x80 }; /* in the byte of the kind */
+constexpr int BY_COMPLIANCE = 0x80; /* in the byte of the kind */
 
 const char *note_kind_name(enum note_kind kind)
 {

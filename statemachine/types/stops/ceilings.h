@@ -7,7 +7,7 @@
 
 #include "statemachine/base/bytes.h"
 
-enum { CEILING_NONE = -1 };
+constexpr int CEILING_NONE = -1;
 
 struct ceilings {
     int64_t max_win_minor, max_loss_minor;

@@ -3,7 +3,7 @@
  * have cost the player 100. */
 #include "tests/laws/laws.h"
 
-enum { REPORTS_MAX = 6 };
+constexpr int REPORTS_MAX = 6;
 
 struct history {
     struct text lines[REPORTS_MAX];

@@ -6,7 +6,7 @@
 #include "statemachine/machine_private.h"
 #include "tests/laws/laws.h"
 
-enum { REPORTS_MAX = 8 };
+constexpr int REPORTS_MAX = 8;
 
 struct reports {
     struct text lines[REPORTS_MAX];

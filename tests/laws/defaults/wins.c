@@ -4,7 +4,7 @@
 #include "statemachine/machine_private.h"
 #include "tests/laws/defaults/story.h"
 
-enum { STEPS = 12 };
+constexpr int STEPS = 12;
 
 static bool is_applied(const struct entry_ref *entry)
 {

@@ -1,7 +1,7 @@
 /* Once anyone has tried to confirm a withdrawal, the money may have left. */
 #include "tests/laws/laws.h"
 
-enum { STEPS = 12 };
+constexpr int STEPS = 12;
 
 struct payout {
     int64_t minor;

@@ -2,7 +2,7 @@
  * all on one shard, also after later retries and undos. */
 #include "tests/laws/merge/split.h"
 
-enum { STORIES = 10 };
+constexpr int STORIES = 10;
 
 /* `first` goes to one copy or both. `then` may follow it, and `undo` comes before or after the
  * merge. Their ids are s&, with a letter for later steps. */

@@ -1,7 +1,7 @@
 /* Law 3 across a merge, for a payment that the house has held on either copy. */
 #include "tests/laws/merge/split.h"
 
-enum { EVENTS = 8 };
+constexpr int EVENTS = 8;
 
 /* Reads payment p as its route does. */
 static enum verdict read_payment(struct trial *t)

@@ -15,7 +15,7 @@
 #define PROMO      "win x third ann @ 1 kind promo"
 #define UNDO(id)   ("rollback u" id " third ann @ of " id)
 
-enum { LINES_MAX = 8 };
+constexpr int LINES_MAX = 8;
 
 /* What the owner's figures have risen by after the merge, in whole units. */
 static const struct story {

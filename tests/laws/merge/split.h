@@ -5,9 +5,9 @@
 #include "tests/laws/laws.h"
 #include "tests/model/shard/commands.h"
 
-enum { SENT_MAX = 64 };
+constexpr int SENT_MAX = 64;
 enum copy { OWNER, STRAY, COPIES };
-enum { BOTH = 1 << OWNER | 1 << STRAY };
+constexpr int BOTH = 1 << OWNER | 1 << STRAY;
 
 struct split {
     struct trial *t; /* has everything */

@@ -5,7 +5,7 @@
  * a win as the missing one, which would void a settle. */
 #include "tests/laws/mix/mix.h"
 
-enum { MESSAGES_MAX = 6 };
+constexpr int MESSAGES_MAX = 6;
 
 struct story {
     struct message accepted[MESSAGES_MAX];

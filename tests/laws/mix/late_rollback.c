@@ -3,7 +3,7 @@
 #include "statemachine/types/feed.h"
 #include "tests/laws/mix/mix.h"
 
-enum { STEPS = 8 };
+constexpr int STEPS = 8;
 
 static bool count_listed(void *context, const struct feed_entry *entry)
 {

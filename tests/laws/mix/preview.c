@@ -9,7 +9,7 @@
 #include "statemachine/types/staff/effects.h"
 #include "tests/laws/mix/mix.h"
 
-enum { STEPS = 6 };
+constexpr int STEPS = 6;
 
 struct call {
     struct text line;

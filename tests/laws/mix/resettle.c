@@ -4,7 +4,7 @@
 #include "statemachine/machine_private.h"
 #include "tests/laws/mix/mix.h"
 
-enum { STEPS = 10 };
+constexpr int STEPS = 10;
 
 static void send_any(struct mix *x)
 {

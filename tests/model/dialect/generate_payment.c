@@ -130,7 +130,7 @@ void generator_kept_retried(struct generator *g, struct command *c)
 
 void generator_payment(struct generator *g, struct command *c)
 {
-    enum { LEVEL_2_EVENTS = 10 };
+    constexpr int LEVEL_2_EVENTS = 10;
     static const char events[] = {
         PAYMENT_RECEIVED,          PAYMENT_RECEIVED,          PAYMENT_REFUNDED,
         PAYMENT_REFUNDED,          PAYMENT_DISPUTED,          PAYMENT_DISPUTED,

@@ -6,7 +6,7 @@
 
 #include "statemachine/types/dialect/play.h"
 
-enum { STEPS_MAX = 8 };
+constexpr int STEPS_MAX = 8;
 
 struct steps {
     unsigned flags;

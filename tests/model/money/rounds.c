@@ -2,7 +2,7 @@
 #include "tests/model/money/rules.h"
 #include "tests/model/staff/rules.h"
 
-enum { RECENT_RECORDS = 100 };
+constexpr int RECENT_RECORDS = 100;
 
 const struct record *model_bet_of(struct model *m, const struct record *win)
 {

@@ -72,7 +72,7 @@ static void continue_payment(struct generator *g, const struct record *r, struct
 
 bool generator_payment_sequel(struct generator *g, struct command *c)
 {
-    enum { RECENT = 3 };
+    constexpr int RECENT = 3;
     const struct model *m = &g->model;
 
     if (!m->level_9 || m->seq < RECENT || !generator_percent(g, 40)) {

@@ -1,7 +1,7 @@
 /* Links, breaks, and exclusions of linked accounts. */
 #include "tests/model/generate.h"
 
-enum { SPARE_ACCOUNTS = PERSON_ACCOUNTS_MAX + 4 };
+constexpr int SPARE_ACCOUNTS = PERSON_ACCOUNTS_MAX + 4;
 
 /* The spare accounts never play. They let a person reach the limit of accounts. */
 static struct slice any_account(struct generator *g, unsigned spare_percent)

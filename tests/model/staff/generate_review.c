@@ -94,7 +94,7 @@ static void enter_barred(struct generator *g, const struct record *r, struct com
 
 bool generator_sequel(struct generator *g, struct command *c)
 {
-    enum { RECENT = 6 };
+    constexpr int RECENT = 6;
     static const char received = PAYMENT_RECEIVED;
     const struct model *m = &g->model;
 

@@ -83,7 +83,7 @@ static void undo(struct generator *g, const struct record *r, struct command *c)
 
 bool generator_stake_sequel(struct generator *g, struct command *c)
 {
-    enum { RECENT = 5 };
+    constexpr int RECENT = 5;
     const struct model *m = &g->model;
 
     if (!m->level_9 || m->seq < RECENT || !generator_percent(g, 35)) {

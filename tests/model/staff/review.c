@@ -5,7 +5,7 @@
 #include "tests/model/staff/rules.h"
 #include "tests/model/voids/rules.h"
 
-enum { VOID_ENTRIES_MAX = 1000 };
+constexpr int VOID_ENTRIES_MAX = 1000;
 
 bool model_staff_known(struct model *m, const struct command *c)
 {

@@ -8,7 +8,7 @@
 
 #include "tests/sim/sim_node.h"
 
-enum { HOLD_AMPLE_BYTES = 1 << 30 }; /* more than a run writes */
+constexpr int HOLD_AMPLE_BYTES = 1 << 30; /* more than a run writes */
 
 void copies_start(struct world *w);
 

@@ -3,7 +3,7 @@
 #include "tests/sim/client_private.h"
 #include "tests/sim/sim_upgrade.h"
 
-enum { LOOK_BACK = 200 }; /* intents */
+constexpr int LOOK_BACK = 200; /* intents */
 
 /* Makes `i` refer to a recent acknowledged intent of the type; false if there is none. The newest
  * is the most likely, so that concurrent clients choose the same one. */

@@ -10,7 +10,7 @@
 
 /* A win follows its bet. The first slot has the player's creation, and the second the bonus. */
 enum { PLAYER, BONUS, BET, WIN, PLAYED_BET, PLAYED_WIN, DEPOSIT, UNDO_BET, UNDO_WIN, CHARGEBACK };
-enum { CAP_MINOR = 500 };
+constexpr int CAP_MINOR = 500;
 
 static const struct message {
     enum command_type type;

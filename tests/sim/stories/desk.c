@@ -6,8 +6,8 @@
 #include "tests/sim/stories/story.h"
 
 enum { EXCLUDE, KEEP_RECORDS, BLOCK, CLOSE, ERASE, REOPEN, CORRECT, CORRECT_OUTDATED, MESSAGES };
-enum { ACCOUNT = MESSAGES }; /* the slot of its creation */
-enum { OUTDATED = 2 };       /* no player has this revision: the one after 1 is a time */
+constexpr int ACCOUNT = MESSAGES; /* the slot of its creation */
+constexpr int OUTDATED = 2;       /* no player has this revision: the one after 1 is a time */
 
 static void write_message(const struct story *s, unsigned message, struct command *c,
                           struct bytes *payload)

@@ -3,7 +3,7 @@
 
 /* Each message has the slot of its own number. */
 enum { GRANT, PAYOUT, CANCEL, CORRECT_UP, CORRECT_DOWN, ADJUST_DOWN, OPEN_BALANCE, MESSAGES };
-enum { OPENING_MINOR = 1000 };
+constexpr int OPENING_MINOR = 1000;
 
 static void write_message(const struct story *s, unsigned message, struct command *c,
                           struct bytes *payload)

@@ -3,7 +3,7 @@
 #include "tests/sim/stories/story.h"
 
 enum { MISTYPE, RECEIVE, ASSIGN, MESSAGES };
-enum { EXCESS_MINOR = 7 };
+constexpr int EXCESS_MINOR = 7;
 
 static void write_message(const struct story *s, unsigned message, struct command *c,
                           struct bytes *payload)

@@ -10,7 +10,7 @@ enum { FIRST, SECOND, LINK, BREAK_FIRST, BREAK_SECOND, BREAK_THIRD, UNLINK, THIR
 
 static const unsigned accounts[] = {FIRST, SECOND, THIRD};
 
-enum { ACCOUNTS = sizeof accounts / sizeof *accounts };
+constexpr int ACCOUNTS = sizeof accounts / sizeof *accounts;
 
 static unsigned account_of(unsigned message)
 {

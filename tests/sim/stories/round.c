@@ -473,7 +473,7 @@ const struct story_kind story_round = {sizeof messages / sizeof *messages, write
 
 /* ---- The same story, steered to a retake and to a second void after it ---- */
 
-enum { RETAKE_MESSAGES = 3 };
+constexpr int RETAKE_MESSAGES = 3;
 
 static unsigned number_of(enum command_type type, unsigned slot)
 {

@@ -16,7 +16,7 @@
 
 #include "api/server.h"
 
-enum { WORKERS = 16 };
+constexpr int WORKERS = 16;
 
 static atomic_int threads_left;
 

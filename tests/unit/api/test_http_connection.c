@@ -7,7 +7,7 @@
 #include "api/http/descriptors.h"
 #include "tests/unit/support/api_fixture.h"
 
-enum { LIMIT_MS = 50000 };
+constexpr int LIMIT_MS = 50000;
 
 #define AUTH    "Authorization: Bearer provider.0123456789abcdef\r\n"
 #define BALANCE "GET /v1/players/alice/balances HTTP/1.1\r\nHost: x\r\n" AUTH "\r\n"
@@ -59,7 +59,7 @@ static void win(char *request, size_t size, const char *id, const char *more)
 /* All at once, before any answer is read. */
 static void answers_come_in_the_order_of_requests(void **state)
 {
-    enum { ROUNDS = 20 };
+    constexpr int ROUNDS = 20;
     struct rig *r = rig_of(state);
     char request[1000], body[4000], id[40];
     int fd = rig_dial(r);

@@ -14,7 +14,7 @@ enum { MINUTE_MS = 60000, WEEK_MS = 7 * 24 * 60 * MINUTE_MS, SKEW_MS = 25000 };
 
 /* An upload's log index is its place in the list, counted from 1, times this. The gaps leave room
  * for the bets that only a local archive has. */
-enum { INDEXES_PER_UPLOAD = 100 };
+constexpr int INDEXES_PER_UPLOAD = 100;
 
 /* A damaged node does not start again. Its `ledger` is what a repair could still bring back. */
 enum damage { DAMAGE_NONE, DAMAGE_UNREADABLE, DAMAGE_LOST_END };

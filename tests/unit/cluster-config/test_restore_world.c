@@ -34,7 +34,7 @@
 #include "cluster-config/ctl/deployment/plan.h"
 #include "tests/unit/cluster-config/restore_run.h"
 
-enum { SEEDS = 700 };
+constexpr int SEEDS = 700;
 
 /* The inventories, as sets of hosts: the first site, the spare hosts with a standby, and a mix. */
 static const unsigned inventories[] = {0x07, 0x78, 0x0e};

@@ -19,7 +19,7 @@ static void commit_in(struct host *h, unsigned took_ms, unsigned times)
 /* How many entries 40 requests become before the first one commits. */
 static uint64_t entries_under_way(struct host *h, unsigned commands_each)
 {
-    enum { REQUESTS = 40 };
+    constexpr int REQUESTS = 40;
     struct ticket *tickets[REQUESTS];
 
     for (unsigned i = 0; i < REQUESTS; i++) {

@@ -109,7 +109,7 @@ static void test_asks_for_a_flush_and_loses_nothing(void **state)
 /* rollup_make_room keeps up to 16,384 open bets in the buffer. */
 static void test_a_whole_page_fits_beside_the_kept_bets(void **state)
 {
-    enum { KEPT = 16384 };
+    constexpr int KEPT = 16384;
     char directory[256];
 
     (void)state;
@@ -216,7 +216,7 @@ static void test_totals_are_kept_for_each_bucket(void **state)
 /* A change above 64 bits is added at once, and so overtakes the small changes that are deferred. */
 static void test_large_and_deferred_changes_keep_their_buckets(void **state)
 {
-    enum { BUCKETS = 5 };
+    constexpr int BUCKETS = 5;
     const struct series_key key = {SERIES_PLAYER, slice_of("alice"), .currency = slice_of("EUR")};
     const struct sums small = {.of[SUM_BETS] = 1}, large = {.of[SUM_BETS] = (wide_sum)1 << 64};
     char directory[256];

@@ -11,7 +11,7 @@
 
 #include "node/datadir/old_voters.h"
 
-enum { VOTERS = 3 };
+constexpr int VOTERS = 3;
 
 /* Stands in for the resolver. Each letter of a name is one address on the loopback interface: `y`
  * accepts connections, and any other letter refuses them. The test owns both ports. */

@@ -8,7 +8,7 @@
 
 #include "node/tasks/query_slice.h"
 
-enum { READS = 10000 };
+constexpr int READS = 10000;
 
 static uint64_t clock_us = 1000000;
 

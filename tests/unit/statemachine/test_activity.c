@@ -10,7 +10,7 @@
 #include "statemachine/types/texts.h"
 #include "tests/unit/support/ledger_fixture.h"
 
-enum { WINS = 2 * LIST_STEP_ROWS + 100 };
+constexpr int WINS = 2 * LIST_STEP_ROWS + 100;
 
 static void apply(struct fixture *f, struct command c)
 {

@@ -231,7 +231,7 @@ static void an_added_row_is_found(void **state)
 
 static void a_changed_row_is_found(void **state)
 {
-    enum { ORIGIN_AT = 16 }; /* before it: seq and rolled_by */
+    constexpr int ORIGIN_AT = 16; /* before it: seq and rolled_by */
     struct fixture *f = *state;
     uint64_t random = SEED;
 

@@ -7,7 +7,7 @@
 #include "tests/unit/support/swapped_rows.h"
 
 enum { N_PLAYERS = 150, ROUNDS = 250, CHECKPOINTS = 4, ROW_TRIALS = 12, BIT_TRIALS = 30 };
-enum { SWAP_TRIALS = 6 };
+constexpr int SWAP_TRIALS = 6;
 
 static unsigned first_seed(void)
 {

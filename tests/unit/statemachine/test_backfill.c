@@ -4,7 +4,7 @@
 #include "statemachine/state/index.h"
 #include "statemachine/types/dialect/play.h"
 
-enum { BACKLOG = BACKFILL_PER_COMMAND + 16 * BACKFILL_PER_ENTRY };
+constexpr int BACKLOG = BACKFILL_PER_COMMAND + 16 * BACKFILL_PER_ENTRY;
 
 static void expect(struct fixture *f, struct command c, enum verdict verdict)
 {

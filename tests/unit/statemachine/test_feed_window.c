@@ -5,7 +5,7 @@
 #include "statemachine/types/feed.h"
 #include "tests/unit/support/machine_fixture.h"
 
-enum { COMMANDS = 400 };
+constexpr int COMMANDS = 400;
 
 static unsigned draw(unsigned *seed, unsigned n)
 {

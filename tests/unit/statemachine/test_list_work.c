@@ -8,7 +8,7 @@
 #include "statemachine/types/shard/claim.h"
 #include "tests/unit/support/machine_fixture.h"
 
-enum { MANY = 6000 };
+constexpr int MANY = 6000;
 
 /* Appends what a whole list holds to `items`. */
 typedef void list_reader(struct fixture *f, const void *filter, struct bytes *items);
@@ -380,7 +380,7 @@ static uint64_t find_open(struct fixture *f, uint64_t seq, bool backwards)
 /* No other test has a ledger that is long enough for the upper words of the index. */
 static void the_index_of_open_plays_takes_any_seq(void **state)
 {
-    enum { N = 2 * 62 };
+    constexpr int N = 2 * 62;
     struct fixture *f = *state;
     uint64_t seqs[N + 2] = {0}; /* the first and the last stand for none */
 

@@ -9,7 +9,7 @@
 #include "statemachine/types/zone_rules.h"
 #include "tests/unit/support/ledger_fixture.h"
 
-enum { MANY = 4500 };
+constexpr int MANY = 4500;
 
 struct totals {
     unsigned steps, items;

@@ -2,7 +2,7 @@
 #include "statemachine/types/staff/bulk.h"
 #include "tests/unit/support/machine_fixture.h"
 
-enum { RECENT_PARTS = 2000 }; /* as the manual says */
+constexpr int RECENT_PARTS = 2000; /* as the manual says */
 
 static struct bulk_order order_number(uint32_t number)
 {

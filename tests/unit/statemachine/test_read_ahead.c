@@ -9,7 +9,7 @@
 
 #include "statemachine/store/lmdb/read_ahead.h"
 
-enum { PAGES = 400 };
+constexpr int PAGES = 400;
 
 /* How many of the walk's pages had not been requested when it reached them. */
 static int pages_waited_for(size_t stride, size_t *beyond)

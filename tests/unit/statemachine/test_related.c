@@ -2,7 +2,7 @@
 #include "statemachine/rules/related.h"
 #include "tests/unit/support/machine_fixture.h"
 
-enum { RECORDS = 12 };
+constexpr int RECORDS = 12;
 
 static uint64_t book_loss(struct fixture *f, const char *round)
 {

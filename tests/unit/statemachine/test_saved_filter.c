@@ -11,7 +11,7 @@
 #include "tests/unit/support/filter_copy.h"
 #include "tests/unit/support/ledger_fixture.h"
 
-enum { FILTER_BYTES = 600 << 10 }; /* three parts */
+constexpr int FILTER_BYTES = 600 << 10; /* three parts */
 
 /* Returns whether the copy was used. */
 static bool reopen(struct fixture *f, struct bytes *copy, size_t filter_bytes)

@@ -7,7 +7,7 @@
 
 #include "statemachine/store/lmdb/store_lmdb.h"
 
-enum { LEAVES_MAX = 1024 };
+constexpr int LEAVES_MAX = 1024;
 
 struct leaf {
     off_t at; /* in the file */

@@ -16,7 +16,7 @@ static const char *const columns[] = {"player", "id",      "currency",    "amoun
                                       "code",   "notices", "seq",         "available", "held",
                                       "bonus",  "debt",    "written_off", NULL};
 
-enum { COLUMNS_OF_USER_TEXT = 2 }; /* the first ones, which a spreadsheet must not run */
+constexpr int COLUMNS_OF_USER_TEXT = 2; /* the first ones, which a spreadsheet must not run */
 
 static void append_text(struct bytes *csv, const char *text)
 {

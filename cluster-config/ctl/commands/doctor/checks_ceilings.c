@@ -11,7 +11,7 @@
 /* Up to 2.0.0, the manual stopped a provider's bets by allowing it only this currency. */
 #define STAND_IN_CURRENCY "NONE"
 
-enum { PROPOSALS_SHOWN_MAX = 8 };
+constexpr int PROPOSALS_SHOWN_MAX = 8;
 
 static void check_stand_in(struct diagnosis *e, const json_t *provider)
 {

@@ -34,7 +34,7 @@
 
 #include "cluster-config/ctl/client/client.h"
 
-enum { DOCTOR_DAY_S = 86400 };
+constexpr int DOCTOR_DAY_S = 86400;
 
 /* Where providers reach the deployment. Borrowed; NULL if unknown. */
 struct doctor_front {

@@ -6,7 +6,7 @@
 
 #include <jansson.h>
 
-enum { HISTORY_DAYS = 365 };
+constexpr int HISTORY_DAYS = 365;
 
 /* `rows` are those of the GGR report by day, provider and currency. Returns a new list of
  * {currency, provider, max_loss}, without the providers whose proposal would be 0. */

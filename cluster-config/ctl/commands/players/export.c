@@ -36,7 +36,7 @@ static const struct part lists[] = {
 };
 
 /* The profile, the limits and the linked accounts are parts too. */
-enum { PARTS = 3 + sizeof lists / sizeof *lists };
+constexpr int PARTS = 3 + sizeof lists / sizeof *lists;
 
 /* Writes a member after the first, and takes over the value. Errors show in ferror. */
 static void put(struct document *d, const char *name, json_t *value)

@@ -7,7 +7,7 @@
 static const struct {
     const char *option, *field;
 } ceilings[] = {{"max-win", "max_win"}, {"max-loss", "max_loss"}};
-enum { CEILINGS = sizeof ceilings / sizeof *ceilings };
+constexpr int CEILINGS = sizeof ceilings / sizeof *ceilings;
 
 /* Returns how many of the ceilings were given. */
 static size_t put_ceilings(const struct ctl *ctl, json_t *body)

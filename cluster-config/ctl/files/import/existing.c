@@ -11,7 +11,7 @@
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/files/import/import.h"
 
-enum { PAGE_PLAYERS = 1000 };
+constexpr int PAGE_PLAYERS = 1000;
 
 struct merge {
     struct import *im;

@@ -9,9 +9,7 @@
 #include "cluster-config/ctl/files/import/import.h"
 
 /* What a sort key says of a player, beside the bits 1 << enum restriction. */
-enum {
-    LOCKED_BY_COMPLIANCE = 1 << RESTRICTIONS,
-};
+constexpr int LOCKED_BY_COMPLIANCE = 1 << RESTRICTIONS;
 
 /* A decoded sort key: a row of the file, or with line 0 a player of the ledger. */
 struct entry {

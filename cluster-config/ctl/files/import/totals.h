@@ -16,7 +16,7 @@
 
 #include "cluster-config/ctl/files/import/player_file.h"
 
-enum { TOTALS_TRAITS = 64 };
+constexpr int TOTALS_TRAITS = 64;
 
 /* A set of rows of one currency: the sum of their balances, their number, and how many of them have
  * a balance above zero. */
