@@ -168,6 +168,7 @@ static bool has_won(const struct turn *t)
                                  s->slots[WIN].place < s->slots[SIDE_BET].place &&
                                  s->slots[SIDE_BET].place < side_win->place;
     const bool is_its_win = t->level < FEATURE_LEVEL_11 ? is_in_play(s, side_win, place)
+                            : !s->has_legs              ? side_win->place > place
                             : is_current(s, BET) ? is_current(s, SIDE_WIN)
                                                  : side_win->place > place && !is_of_next_play;
 
