@@ -81,7 +81,9 @@ test('the index lists each page once, except the parts of the HTTP reference', (
 
 test('source files cited by pages exist', () => {
   const path = /(?<![\w/])((?:api|cluster-config|consensus|jepsen|node|statemachine|tests)\/\S*)/g;
-  const valid = (cited) => /NAME|[*{]/.test(cited) || exists(cited);
+  // The client's dist/ exists only after a build, so its source stands for it.
+  const sourceOf = (cited) => cited.replace(/\/dist\/(\w+)\.js$/, '/src/$1.ts');
+  const valid = (cited) => /NAME|[*{]/.test(cited) || exists(sourceOf(cited));
   check(pages, (page) => captures(code(page), path), valid);
 });
 
