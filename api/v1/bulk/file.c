@@ -38,7 +38,7 @@ static int is_wanted(const struct reader *r)
 {
     const struct slice text = csv_text(&r->found.table, r->found.state);
 
-    /* Such a row has been booked with another amount, so a new job would pay it a second time. */
+    /* Such a row has been booked in another way, so a new job would pay it a second time. */
     if (slice_is(csv_text(&r->found.table, r->found.code),
                  verdict_code(VERDICT_IDEMPOTENCY_CONFLICT))) {
         return 0;

@@ -140,8 +140,7 @@ void bulk_result_append(struct bytes *out, const struct bulk_result *r)
     for (enum bulk_change change = 0; change < BULK_CHANGES; change++) {
         bytes_append_u64(out, (uint64_t)r->change_minor[change]);
     }
-    bytes_append_u8(out, (uint8_t)r->operation);
-    bytes_append_u64(out, (uint64_t)r->amount_minor);
+    bytes_append_u64(out, r->fingerprint);
 }
 
 struct bulk_result bulk_result_take(struct cursor *in)
@@ -156,9 +155,8 @@ struct bulk_result bulk_result_take(struct cursor *in)
     for (enum bulk_change change = 0; change < BULK_CHANGES; change++) {
         r.change_minor[change] = (int64_t)cursor_u64(in);
     }
-    r.operation = cursor_u8(in);
-    r.amount_minor = (int64_t)cursor_u64(in);
-    in->failed |= r.state >= BULK_ROW_STATES || r.operation >= BULK_OPERATIONS;
+    r.fingerprint = cursor_u64(in);
+    in->failed |= r.state >= BULK_ROW_STATES;
     return r;
 }
 

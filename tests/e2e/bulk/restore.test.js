@@ -45,8 +45,8 @@ test('a restore of any shard stops a job, also one that began after the backup',
   await s2.open();
 });
 
-test('a job that takes the name of a lost one shows the rows that were booked with another amount', async () => {
-  for (const player of ['edited', 'same']) await site.addPlayer(player, 's2', '100');
+test('a job that takes the name of a lost one shows the rows that were booked with another amount, other terms or another version', async () => {
+  for (const player of ['edited', 'same', 'granted', 'decided']) await site.addPlayer(player, 's2', '100');
   await site.addPlayer('lost', 'home', '100');
   home.write('operator.key', home.keys.operator);
   const backup = home.path('home.backup');
@@ -54,6 +54,16 @@ test('a job that takes the name of a lost one shows the rows that were booked wi
   const jobOf = (id, csv) => ({ id, operation: 'correction', reason, file: { currency: 'EUR', csv } });
   const paying = (amount) => jobOf('cashback', `player,amount\nedited,${amount}\nlost,${amount}\nsame,5\n`);
   await complete(home, 'platform', paying('10'));
+  const granting = (wagering) => ({ id: 'gift', operation: 'bonus', terms: { wagering, expires_s: 3600 }, file: { currency: 'EUR', csv: 'player,amount\ngranted,5\n' } });
+  await complete(home, 'platform', granting(1));
+  const win = { id: 'first', player: 'decided', currency: 'EUR', amount: '7', round: 'r' };
+  const ofPlay = (columns, rows) => ({ provider: 'demo', file: { csv: csvOf(['player', 'id', 'currency', 'amount', ...columns], rows) } });
+  await home.ok('provider', 'POST', '/v1/wins', win);
+  await complete(home, 'platform', { id: 'void-first', operation: 'void', ...ofPlay([], [win]) });
+  await home.ok('provider', 'POST', '/v1/wins', { ...win, id: 'later' });
+  const open = await site.list('/v1/reports/exceptions?kind=after_void&player=decided', 'rows');
+  const taking = (version) => ({ id: 'play', operation: 'resolve', version, ...ofPlay(['seq'], open) });
+  assert.equal((await complete(home, 'platform', taking('both'))).applied, 1);
   const [{ seq }] = await rowsOf(home, 'cashback');
   await restoreInto(home, backup, ['--closed']);
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
@@ -65,6 +75,10 @@ test('a job that takes the name of a lost one shows the rows that were booked wi
   assert.deepEqual([result.applied, result.refused, result.totals[0].amount], [2, 1, '17.00000']);
   const rows = await rowsOf(home, 'cashback');
   assert.deepEqual(rows[0], { player: 'edited', currency: 'EUR', amount: '12.00000', state: 'refused', code: 'idempotency_conflict', seq });
+
+  for (const job of [granting(30), taking('casino')]) {
+    assert.deepEqual((await complete(home, 'platform', job)).causes, { idempotency_conflict: 1 }, job.id);
+  }
 
   const saved = csvOf(['player', 'amount', 'state', 'code', 'notices'], [...rows, { player: 'same', amount: '1', state: 'waiting' }]);
   assert.equal((await complete(home, 'platform', jobOf('rest', saved))).rows, 1);
