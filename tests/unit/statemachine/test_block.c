@@ -9,7 +9,7 @@
 
 #include "statemachine/store/block.h"
 
-enum { BLOCKS = 3000, ROWS_MAX = BLOCK_ROOM_MAX, UUID_CHARS = 36 };
+enum { BLOCKS = 3000, ROWS_MAX = BLOCK_ROOM_MAX, UUID_CHARS = 36, HASH_LEN = 32 };
 
 struct scene {
     uint64_t random;
@@ -63,6 +63,17 @@ static struct slice make(struct scene *s, size_t len)
     return (struct slice){s->text + start, len};
 }
 
+/* Every other value is chained like a ledger record: the previous row's end, then a new hash. */
+static struct slice make_value(struct scene *s, struct slice key, size_t len)
+{
+    const struct slice value = make(s, len);
+
+    if (len >= 2 * HASH_LEN && key.base - s->text >= HASH_LEN && pick(s, 2) == 0) {
+        memcpy(s->text + s->len - 2 * HASH_LEN, key.base - HASH_LEN, HASH_LEN);
+    }
+    return value;
+}
+
 static bool add(struct scene *s, struct slice key, struct slice value)
 {
     s->keys[s->n_rows] = key;
@@ -106,7 +117,7 @@ static void random_rows_come_back(void **state)
         block_begin(&s->writer, room, i % 2 == 0);
         do {
             key = make(s, 1 + pick(s, key_max));
-        } while (add(s, key, make(s, pick(s, value_max + 1))));
+        } while (add(s, key, make_value(s, key, pick(s, value_max + 1))));
         assert_true(s->n_rows == 1 || s->writer.len + s->writer.key.len <= room);
         expect_rows(s);
     }
