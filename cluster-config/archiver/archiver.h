@@ -120,9 +120,11 @@ uint64_t archiver_age_s(const struct archiver *a, const struct archive_file *fil
 /* The file's size, or 0 if it is missing. */
 uint64_t archiver_file_bytes(const struct archiver *a, const struct archive_file *file);
 
-/* Reads a note, which is a small JSON file in a history's directory. Returns NULL if the note is
- * missing or malformed. The caller owns the result. */
-json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name);
+/* Reads a note, which is a small JSON file in a history's directory. The caller owns *note, which
+ * is NULL if the note is missing or malformed. It is also NULL after -1: the note may exist, but
+ * cannot be read. Never take that for a missing note. */
+[[nodiscard]] int archiver_note_read(const struct archiver *a, const char *history,
+                                     const char *name, json_t **note, struct fault *fault);
 /* Replaces a note atomically. Takes ownership of `note`. */
 [[nodiscard]] int archiver_note_write(const struct archiver *a, const char *history,
                                       const char *name, json_t *note, struct fault *fault);
@@ -146,9 +148,9 @@ uint64_t archiver_lacking_bytes(const struct archiver *a);
 
 /* --- source.c --- */
 
-/* False if the history is not this archiver's. */
-bool archiver_source_read(const struct archiver *a, const char *history,
-                          struct archive_source *source);
+/* Leaves source->history empty if the history is not this archiver's, and after a failure. */
+[[nodiscard]] int archiver_source_read(const struct archiver *a, const char *history,
+                                       struct archive_source *source, struct fault *fault);
 
 /* Reads the source of the newest history. If there is no history, or the newest is another
  * archiver's, source->history is left empty. */
@@ -216,7 +218,7 @@ void archiver_open_rclone_config(struct archive_settings *s);
 
 /* Returns the log index up to which a history's bases, or its segments, are uploaded. Returns
  * UINT64_MAX if nothing needs an upload: there is no upload command, or the history is another
- * archiver's. */
+ * archiver's. A note that cannot be read gives a lower index, and never a higher one. */
 uint64_t archiver_uploaded(const struct archiver *a, const char *history, bool bases);
 
 /* The log index below which no base counts, or 0. A segment that ends there was removed before its

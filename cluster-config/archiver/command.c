@@ -11,6 +11,7 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "cluster-config/config/value.h"
@@ -58,24 +59,57 @@ static int read_recipients(const struct ctl *ctl, struct packed_recipients *reci
     return rc == 0 ? CTL_OK : ctl_fail(CTL_USAGE, "--recipient cannot be used: %s", fault.text);
 }
 
-static bool is_encrypted(const char *dir)
+/* Finds out whether the shard's newest base or newest segment is encrypted. A history's log begins
+ * before its first base is taken, so the bases alone do not tell. */
+static int is_encrypted(const char *shard_dir, bool *yes, struct fault *fault)
+{
+    struct archive_listing histories = {0};
+    struct archive_file segment = {0};
+    struct archive_bases bases;
+    size_t n_segments = 0;
+    int rc = archive_list_bases(shard_dir, NULL, &bases, fault);
+
+    rc = rc != 0 ? rc : archive_list_histories(shard_dir, &histories, fault);
+    for (size_t i = histories.n; rc == 0 && n_segments == 0 && i-- > 0;) {
+        rc = archive_last_segment(NULL, shard_dir, histories.entries[i]->d_name, &segment,
+                                  &n_segments, fault);
+    }
+    *yes = segment.encrypted || (bases.n > 0 && bases.files[bases.n - 1].encrypted);
+    archive_listing_release(&histories);
+    free(bases.files);
+    return rc;
+}
+
+static bool is_file(const char *path)
+{
+    struct stat status;
+
+    return stat(path, &status) == 0 && S_ISREG(status.st_mode);
+}
+
+/* What cannot be listed may be encrypted, so it is refused too. */
+static int require_unencrypted(const char *dir)
 {
     struct archive_listing shards;
     char path[ARCHIVE_PATH_MAX];
-    struct fault ignored;
+    struct fault fault;
     bool found = false;
+    int rc = archive_list_shards(dir, &shards, &fault);
 
-    (void)archive_list_shards(dir, &shards, &ignored);
-    for (size_t i = 0; i < shards.n; i++) {
-        struct archive_bases bases;
-
+    for (size_t i = 0; rc == 0 && !found && i < shards.n; i++) {
         archive_path(path, "%s/%s", dir, shards.entries[i]->d_name);
-        (void)archive_list_bases(path, NULL, &bases, &ignored);
-        found = found || (bases.n > 0 && bases.files[bases.n - 1].encrypted);
-        free(bases.files);
+        rc = is_file(path) ? 0 : is_encrypted(path, &found, &fault);
     }
     archive_listing_release(&shards);
-    return found;
+    if (found) {
+        return ctl_fail(CTL_USAGE, "%s is encrypted; pass --recipient, or use a new directory",
+                        dir);
+    }
+    return rc == 0 ? CTL_OK
+                   : ctl_fail(CTL_USAGE,
+                              "%s. The archive may be encrypted; make that directory readable, or "
+                              "use a new one",
+                              fault.text);
 }
 
 /* Creates, locks and checks the archive's directory. The descriptor is never closed, so that the
@@ -104,11 +138,7 @@ static int open_directory(const char *dir, struct archive_settings *s)
                         "{file}. Choose another path, or write \"DIR\"/{name} instead",
                         s->dir);
     }
-    if (s->recipients.n == 0 && is_encrypted(s->dir)) {
-        return ctl_fail(CTL_USAGE, "%s is encrypted; pass --recipient, or use a new directory",
-                        dir);
-    }
-    return CTL_OK;
+    return s->recipients.n == 0 ? require_unencrypted(dir) : CTL_OK;
 }
 
 /* Fails early on what no retry would repair: a refused key, or a node that is too old to serve its

@@ -140,7 +140,11 @@ bool archiver_storage_changed(const struct archiver *a, const char *history)
     if (a->settings->upload_command == NULL || !hash_configuration(hash)) {
         return false;
     }
-    json_t *note = archiver_note_read(a, history, STORAGE_FILE);
+    json_t *note;
+
+    if (archiver_note_read(a, history, STORAGE_FILE, &note, &ignored) != 0) {
+        return true; /* a change cannot be ruled out */
+    }
     const bool has_changed = note != NULL && !ctl_text_is(note, "rclone", hash);
 
     if (note == NULL) {

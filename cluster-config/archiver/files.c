@@ -88,11 +88,22 @@ uint64_t archiver_file_bytes(const struct archiver *a, const struct archive_file
     return stat(path, &status) == 0 ? (uint64_t)status.st_size : 0;
 }
 
-json_t *archiver_note_read(const struct archiver *a, const char *history, const char *name)
+int archiver_note_read(const struct archiver *a, const char *history, const char *name,
+                       json_t **note, struct fault *fault)
 {
     char path[ARCHIVE_PATH_MAX];
+    FILE *file = fopen(archive_path(path, "%s/%s/%s", a->shard_dir, history, name), "re");
+    int error = file == NULL && errno != ENOENT ? errno : 0;
 
-    return json_load_file(archive_path(path, "%s/%s/%s", a->shard_dir, history, name), 0, NULL);
+    *note = NULL;
+    if (file != NULL) {
+        *note = json_loadf(file, 0, NULL);
+        error = *note == NULL && ferror(file) ? EIO : 0;
+        fclose(file);
+    }
+    return error == 0 ? 0
+                      : fault_set(fault, "cannot read %s: %s; check its owner and the disk", path,
+                                  strerror(error));
 }
 
 int archiver_note_write(const struct archiver *a, const char *history, const char *name,

@@ -247,10 +247,12 @@ int archiver_log_step(struct archiver *a, struct fault *fault)
 {
     unsigned n = a->ctl.n_endpoints;
     enum poll_result results[CTL_ENDPOINTS_MAX] = {POLL_CAUGHT_UP};
-    struct archive_source saved;
+    struct archive_source saved = {0};
 
-    if ((!a->positioned || !archiver_source_read(a, a->source.history, &saved)) &&
-        find_position(a, fault) != 0) {
+    if (a->positioned && archiver_source_read(a, a->source.history, &saved, fault) != 0) {
+        return -1;
+    }
+    if (saved.history[0] == '\0' && find_position(a, fault) != 0) {
         return -1;
     }
     for (unsigned i = 0; i < n && a->positioned; i++) {

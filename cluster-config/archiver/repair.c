@@ -85,9 +85,10 @@ static void warn_of_cold(const struct batch *b, const char *class)
 {
     const struct archiver *a = b->archiver;
     const json_int_t now_s = time(NULL);
-    json_t *note = archiver_note_read(a, b->first.history, COLD_FILE);
+    json_t *note;
     struct fault ignored; /* the warning then comes again */
 
+    (void)archiver_note_read(a, b->first.history, COLD_FILE, &note, &ignored);
     if (imaxabs(now_s - ctl_number(note, "warned_s")) >= WARN_EVERY_S) {
         ctl_fail(CTL_OK,
                  "warning: shard %s: %s has files of the storage class %s, which a restore cannot "
@@ -138,8 +139,10 @@ static int compare(struct batch *b, struct fault *fault)
 
 bool archiver_has_listed(const struct archiver *a, const char *history)
 {
-    json_t *note = archiver_note_read(a, history, LISTED_FILE);
-    const bool exists = note != NULL;
+    struct fault ignored; /* the note may exist, and then forbids a blind upload */
+    json_t *note;
+    const bool exists =
+        archiver_note_read(a, history, LISTED_FILE, &note, &ignored) != 0 || note != NULL;
 
     json_decref(note);
     return exists;

@@ -115,14 +115,17 @@ bool archiver_has_present_settings(const struct archiver *a, const char *history
 {
     char hash[2 * HASH_BYTES + 1];
     struct archive_source source;
+    struct fault ignored; /* the history then stays; the upload job reports the note */
 
-    return archiver_source_read(a, history, &source) &&
+    return archiver_source_read(a, history, &source, &ignored) == 0 &&
            strcmp(archiver_settings_hash(a, hash), source.settings) == 0;
 }
 
-bool archiver_source_read(const struct archiver *a, const char *history, struct archive_source *s)
+int archiver_source_read(const struct archiver *a, const char *history, struct archive_source *s,
+                         struct fault *fault)
 {
-    json_t *note = archiver_note_read(a, history, SOURCE_FILE);
+    json_t *note;
+    const int rc = archiver_note_read(a, history, SOURCE_FILE, &note, fault);
     json_int_t began_ms, after, event;
     const char *origin, *hash, *settings;
     bool found =
@@ -139,7 +142,7 @@ bool archiver_source_read(const struct archiver *a, const char *history, struct 
         snprintf(s->settings, sizeof s->settings, "%s", settings);
     }
     json_decref(note);
-    return found;
+    return rc;
 }
 
 static int save(const struct archiver *a, const struct archive_source *s, struct fault *fault)
@@ -160,7 +163,7 @@ int archiver_source_current(const struct archiver *a, struct archive_source *sou
 
     *source = (struct archive_source){0};
     if (histories.n > 0) {
-        archiver_source_read(a, histories.entries[histories.n - 1]->d_name, source);
+        rc = archiver_source_read(a, histories.entries[histories.n - 1]->d_name, source, fault);
     }
     archive_listing_release(&histories);
     return rc;

@@ -18,6 +18,7 @@
 
 #include "cluster-config/archive/child.h"
 #include "cluster-config/archiver/archiver.h"
+#include "statemachine/base/count.h"
 
 #define HOLE_FILE "hole.json"
 #define LOSS_FILE "lost.json" /* a note of its own, because another job writes it */
@@ -27,9 +28,15 @@ enum { SEGMENT_TIMEOUT_S = 120, BASE_TIMEOUT_S = 86400 };
 
 enum { BASE_OVERDUE_S = 3 * 86400, FIND_GAP_EVERY_MS = 3600 * 1000 };
 
+/* 0 if the note is missing or cannot be read. */
 static uint64_t read_index(const struct archiver *a, const char *history, const char *name)
 {
-    json_t *note = archiver_note_read(a, history, name);
+    struct fault ignored; /* check_notes reports it */
+    json_t *note;
+
+    if (archiver_note_read(a, history, name, &note, &ignored) != 0) {
+        return 0;
+    }
     uint64_t index = (uint64_t)json_integer_value(json_object_get(note, "index"));
 
     json_decref(note);
@@ -48,11 +55,29 @@ static const char *note_name(bool bases)
     return bases ? "uploaded-base.json" : "uploaded-log.json";
 }
 
+/* Fails if a note cannot be read that says what the remote has of the history. */
+static int check_notes(const struct archiver *a, const char *history, struct fault *fault)
+{
+    const char *const names[] = {note_name(false), note_name(true), HOLE_FILE, LOSS_FILE};
+    struct archive_source source;
+    int rc = archiver_source_read(a, history, &source, fault);
+
+    for (size_t i = 0; rc == 0 && i < COUNT(names); i++) {
+        json_t *note;
+
+        rc = archiver_note_read(a, history, names[i], &note, fault);
+        json_decref(note);
+    }
+    return rc;
+}
+
 uint64_t archiver_uploaded(const struct archiver *a, const char *history, bool bases)
 {
     struct archive_source source;
+    struct fault ignored; /* check_notes reports it */
 
-    if (a->settings->upload_command == NULL || !archiver_source_read(a, history, &source)) {
+    if (a->settings->upload_command == NULL ||
+        (archiver_source_read(a, history, &source, &ignored) == 0 && source.history[0] == '\0')) {
         return UINT64_MAX;
     }
     uint64_t index = read_index(a, history, note_name(bases));
@@ -147,9 +172,12 @@ uint64_t archiver_protected(const struct archiver *a, const char *history)
     uint64_t hole = archiver_hole(a, history); /* read last: a hole is noted before `log` moves */
     uint64_t age_max_s = base_age_max_s(a->settings);
     struct archive_bases bases;
-    struct fault ignored;
+    struct fault ignored; /* nothing then counts as archived; the other jobs report the cause */
     bool has_base = false;
 
+    if (check_notes(a, history, &ignored) != 0) {
+        return 0;
+    }
     (void)archive_list_bases(a->shard_dir, history, &bases, &ignored);
     for (size_t i = bases.n; !has_base && i-- > 0;) {
         const struct archive_file *f = &bases.files[i];
@@ -273,7 +301,8 @@ int archiver_upload_step(struct archiver *a, struct fault *fault)
         const char *history = histories.entries[i]->d_name;
         uint64_t uploaded = archiver_uploaded(a, history, false);
 
-        if (uploaded != UINT64_MAX) {
+        rc = check_notes(a, history, fault);
+        if (rc == 0 && uploaded != UINT64_MAX) {
             rc = archive_each_segment(NULL, a->shard_dir, history, uploaded, upload_segment, a,
                                       fault);
         }
