@@ -146,6 +146,20 @@ static struct m_transaction *find(struct model *m, const struct m_row *row, stru
                                   : model_transaction(m, row->c.principal, row->c.player, id);
 }
 
+/* The same payment as another sender has booked it, or else the row's own unused transaction. */
+static const struct m_transaction *find_other_report(struct model *m, const struct m_row *row)
+{
+    const struct m_transaction *t = model_rebooked(m, &row->c, row->d.own);
+
+    if (t->seq == 0 && m->level_10) {
+        t = model_aliased(m, &row->c);
+        if (t == NULL && !model_has_tombstone(m, &row->d)) {
+            t = model_counterpart(m, &row->c);
+        }
+    }
+    return t != NULL ? t : row->d.own;
+}
+
 /* A row may undo only what the opening balance includes, and what Florin has left standing. */
 static enum verdict check_original(const struct model *m, const struct m_row *row,
                                    const struct m_transaction *t)
@@ -378,7 +392,7 @@ void model_import(struct model *m, const struct command *c, struct outcome *o)
         first = record_of(m, shared) != NULL ? shared : first;
     }
     if (first->seq == 0 && c->gateway.len > 0 && row.c.type != COMMAND_REVERSAL) {
-        first = model_rebooked(m, &row.c, first);
+        first = find_other_report(m, &row);
     }
     if (first->seq == 0) {
         book(m, &row, o);

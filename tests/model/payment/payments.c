@@ -143,8 +143,7 @@ static bool was_credited_twice(struct model *m, const struct command *c,
            (slice_equal(a->principal, c->gateway) || slice_equal(b->principal, c->gateway));
 }
 
-/* The other side's report under the command's id, or NULL. */
-static struct m_transaction *counterpart(struct model *m, const struct command *c)
+struct m_transaction *model_counterpart(struct model *m, const struct command *c)
 {
     struct m_transaction *t = slice_equal(c->principal, c->gateway)
                                   ? find_payment(m, c, c->id, true, true)
@@ -213,7 +212,7 @@ const struct record *model_platform_report(struct model *m, struct slice gateway
 
 bool model_pair(struct model *m, const struct command *c, struct outcome *o)
 {
-    struct m_transaction *first = counterpart(m, c);
+    struct m_transaction *first = model_counterpart(m, c);
 
     if (first == NULL) {
         const struct m_transaction *other = set_aside(m, c);

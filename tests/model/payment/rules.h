@@ -23,6 +23,8 @@ const struct record *model_platform_report(struct model *m, struct slice gateway
 /* After a restore, or from level 10: whether the player still has an open payment by a platform's
  * report. */
 bool model_has_rebooked(struct model *m, const struct unallocated *payment, struct slice player);
+/* Level 10: the other side's report under the command's id, or NULL. */
+struct m_transaction *model_counterpart(struct model *m, const struct command *c);
 /* Level 10, for a payment whose sender has not used its id: true if the gateway and a platform have
  * now both reported it. *o is then the first answer, or a conflict. */
 bool model_pair(struct model *m, const struct command *c, struct outcome *o);
