@@ -7,6 +7,7 @@
 
 #include "api/metrics/series.h"
 #include "statemachine/base/alloc.h"
+#include "statemachine/base/feature_level.h"
 #include "statemachine/types/stops/stop.h"
 
 struct stops_gauge {
@@ -36,7 +37,7 @@ void stops_gauge_refresh(struct stops_gauge *gauge, const struct shard_call *cal
     const struct query q = {.type = QUERY_STOPS};
     struct bytes stops = {0};
 
-    if (gauge->read_version <= view->directory_version &&
+    if (view->feature_level >= FEATURE_LEVEL_11 && gauge->read_version <= view->directory_version &&
         shard_query(call, SHARD_LOCAL, TICKET_STALE_QUERY, &q, &stops) == 0) {
         const struct bytes old = gauge->stops;
 

@@ -35,6 +35,8 @@ test('three nodes go to this build and back, under bets', async (t) => {
   loads.push(stopLoad);
   await restartEach(NEW);
   const booked = await cluster.ledger();
+  // Until the raise, a node's own reads ask for nothing of the new level, which the leader would log as a failure.
+  for (const node of cluster.nodes) assert.doesNotMatch(node.log(), /request=monitor .*outcome=upgrade_required/);
   await restartEach(OLD);
   const bets = await stopLoad();
 
