@@ -29,6 +29,11 @@ for (const [[role, id, ...options], expected] of [
   });
 }
 
+test('the warning about max_win allows for a max_loss, which holds a large win', async () => {
+  const { stderr } = await cluster.ctl('provider', 'add', 'bounded', '--max-loss', 'EUR:100');
+  assert.match(stderr, /bounded has no `max_win`, so a win of any size is available at once, unless a max_loss holds it\./);
+});
+
 const { post, send, read, money, spins } = moneyOf(cluster);
 
 test('a provider that gets the Beexar dialect keeps its shortfall policy', async () => {
