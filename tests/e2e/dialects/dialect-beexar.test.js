@@ -73,6 +73,27 @@ test('a rollback closes its round, unless a bet still stands in it', async () =>
   assert.deepEqual(await staff.openRounds(w), []);
 });
 
+test('a rollback with `finished` closes its round beside a standing bet', async () => {
+  const w = await beexar.newWallet();
+  await beexar.betwin(w, [bet('s1', '10'), bet('s2', '5')]);
+  assert.deepEqual(await staff.openRounds(w), ['round']);
+  await succeeds(beexar.rollback(w, [['s3', 's2']], { finished: true }), 90);
+  assert.deepEqual([await staff.net(w), await staff.openRounds(w)], [90, []]);
+});
+
+test('a bet that is booked anew after a rollback reopens its round, and its win is paid', async () => {
+  const w = await beexar.newWallet();
+  await beexar.betwin(w, [bet('n1', '10')]);
+  const rollBack = () => beexar.rollback(w, [['n2', 'n1']]);
+  await succeeds(rollBack(), 100);
+  assert.deepEqual(await staff.openRounds(w), []);
+  await succeeds(beexar.betwin(w, [bet('n3', '10')]), 90);
+  await rollBack();
+  assert.deepEqual([await staff.net(w), await staff.openRounds(w)], [90, ['round']]);
+  await succeeds(beexar.betwin(w, [win('n4', '25')], { finished: true }), 115);
+  assert.deepEqual(await staff.openRounds(w), []);
+});
+
 test('finish closes a round, and succeeds for a closed or unknown one', async () => {
   const w = await beexar.newWallet();
   await beexar.betwin(w, [bet('d1', '1')]);
