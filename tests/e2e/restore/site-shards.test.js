@@ -64,11 +64,12 @@ test('a repair after a recovery does not read the bets, even while they are new'
     rmSync(`${node.dataDir}/before-recovery`, { recursive: true });
     return calls;
   }
-  // The calls include probes, of which a slow run has more.
-  const whileNew = Math.min(await callsOfRepair(), await callsOfRepair(), await callsOfRepair());
+  // The calls include probes, of which a slow run has more. In `whenOld`, those would hide a scan.
+  const fewestCalls = async () => Math.min(await callsOfRepair(), await callsOfRepair(), await callsOfRepair());
+  const whileNew = await fewestCalls();
   clocks[1].set(0);
   await clocks[0].advance(DAY_S, 'home');
   await clocks[1].advance(0, 's2');
-  const whenOld = await callsOfRepair();
+  const whenOld = await fewestCalls();
   assert.ok(whileNew < whenOld + PAGES, `${whenOld} calls, and ${whileNew} while the records were new`);
 });
