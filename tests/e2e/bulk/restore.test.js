@@ -1,5 +1,6 @@
 // Jobs on two shards, of which one is restored.
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
 
 import { once, restoreInto } from '../shards/restoring.js';
@@ -85,4 +86,51 @@ test('a job that takes the name of a lost one shows the rows that were booked wi
   for (const [player, available] of [['edited', 110_00000n], ['lost', 112_00000n], ['same', 106_00000n]]) {
     assert.equal((await fundsOf(home, player)).available, available);
   }
+});
+
+// Follows "Lost voids" in docs/operating/bulk-jobs.md.
+test('a clerk who repeats lost voids is told of the lost decisions, and can restore each version', async () => {
+  const kept = { provider: 505_00000n, casino: 100_00000n, both: 105_00000n };
+  const versions = Object.keys(kept);
+  const winOf = (version, id, amount) => ({ id: `${id}-${version}`, player: `took-${version}`, currency: 'EUR', amount, round: 'r' });
+  const [wrong, later] = [['wrong', '400'], ['later', '5']].map((win) => versions.map((version) => winOf(version, ...win)));
+  const send = async (wins) => { for (const win of wins) await home.ok('provider', 'POST', '/v1/wins', win); };
+  const fileOf = (rows, ...more) => ({ provider: 'demo', file: { csv: csvOf(['player', 'id', 'currency', 'amount', ...more], rows) } });
+  const clerk = (...args) => home.ctl('--as', 'platform', 'bulk', ...args, '--reason', reason);
+  async function assertKept() {
+    for (const version of versions) assert.deepEqual(await fundsOf(home, `took-${version}`), { available: kept[version], held: 0n, bonus: 0n, debt: 0n }, version);
+  }
+
+  await home.ctlOk('provider', 'set', 'demo', '--max-win', 'EUR:1000');
+  for (const version of versions) await site.addPlayer(`took-${version}`, 's2', '100');
+  const backup = home.path('undecided.backup');
+  await s2.ctlOk('backup', backup, '--shard', 's2');
+  await send(wrong);
+  await complete(home, 'platform', { id: 'broken', operation: 'void', ...fileOf(wrong) });
+  await send(later);
+  for (const version of versions) {
+    const open = await site.list(`/v1/reports/exceptions?kind=after_void&player=took-${version}`, 'rows');
+    await complete(home, 'platform', { id: version, operation: 'resolve', version, include: ['voided_win'], ...fileOf(open, 'seq') });
+  }
+  await assertKept();
+
+  await restoreInto(s2, backup, ['--closed']);
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  await home.ctlOk('cluster', 'open', '--resend', '--shard', 's2', '--timeout', '90s');
+  await send([...wrong, ...later]);
+  assert.match((await clerk('resume', 'broken', '--dry-run')).stderr, /provider's version of a play, do not resume.*#lost-voids/);
+
+  await home.ctlOk('bulk', 'show', 'broken', '--output', 'broken.csv');
+  home.write('rest.csv', readFileSync(home.path('broken.csv'), 'utf8').replace(/^took-provider,.*\r\n/m, ''));
+  assert.equal((await clerk('void', 'broken-again', '--provider', 'demo', '--file', 'rest.csv')).code, 0);
+  await complete(home, 'platform', { id: 'later', operation: 'void', ...fileOf([winOf('casino', 'later', '5')]) });
+
+  const { code, stderr } = await clerk('resume', 'provider');
+  assert.equal(code, 1);
+  assert.match(stderr, /1 row is waiting[^]*--dry-run shows the cause/);
+  assert.doesNotMatch(stderr, /do not resume/);
+  assert.match((await clerk('resume', 'provider', '--dry-run')).stdout, /refused +stale/);
+  await home.ctlOk('cluster', 'open', '--timeout', '90s');
+  await assertKept();
+  await home.ctlOk('verify');
 });

@@ -100,7 +100,9 @@ static int show_job(struct ctl *ctl, const char *id, bool judges)
     if (rc == CTL_OK && judges && waiting > 0) {
         return ctl_fail(CTL_REFUSED,
                         "since a restore, %lld %s waiting; continue with: florinctl bulk resume %s "
-                        "--reason TEXT",
+                        "--reason TEXT\nWhile its shard reopens, a refused row stays waiting, and "
+                        "that command's --dry-run shows the cause. See "
+                        "docs/operating/bulk-jobs.md#after-a-restore",
                         (long long)waiting, waiting == 1 ? "row is" : "rows are", id);
     }
     return rc == CTL_OK && judges && left > 0
