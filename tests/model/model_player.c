@@ -246,9 +246,9 @@ static int64_t counts(struct model *m, const struct record *r, enum limit_kind k
         return r->type == COMMAND_DEPOSIT ? r->amount_minor : 0;
     }
     if (r->reinstates && subject->type != COMMAND_BET) { /* a win or loss of today, however old */
-        return kind != LIMIT_LOSS
-                   ? 0
-                   : note->bonus.won + (is_stake ? r->requested_minor : -r->requested_minor);
+        return kind != LIMIT_LOSS ? 0
+               : is_stake         ? note->bonus.won + r->requested_minor
+                                  : smaller(note->bonus.won - r->amount_minor, 0);
     }
     if (r->verdict != VERDICT_APPLIED || !is_play ||
         (kind == LIMIT_STAKE &&
