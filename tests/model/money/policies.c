@@ -197,6 +197,9 @@ enum verdict model_provider_policy(struct model *m, struct deed *d)
     verdict = m->level_3 ? model_check_win_round(m, d) : VERDICT_APPLIED;
     if (verdict != VERDICT_ROUND_CLOSED && m->call.has_waiver &&
         (c->bet.len == 0 || model_named_bet(m, c) != NULL)) {
+        if (verdict != VERDICT_APPLIED && !m->level_11) { /* the stake was not looked at */
+            d->stake_fate = HOLD_CAUSE_NONE;
+        }
         return VERDICT_APPLIED;
     }
     return verdict != VERDICT_APPLIED || p->settlement == SETTLEMENT_UNCHECKED || c->bet.len == 0
