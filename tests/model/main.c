@@ -7,7 +7,7 @@
  * the engine's invariants must hold; at the end of an episode the whole ledger, all balances,
  * histories and transactions are compared, the engine is audited from the ground up, restarted, and
  * compared once more. Most episodes upgrade to levels 2, 3 and 4 on the way. At the first
- * difference of an episode its commands are shrunk to a few that still show one, and these are said
+ * difference of an episode its commands are shrunk to a few that still show it, and these are said
  * in the words of the scenario tables. */
 #include <inttypes.h>
 
@@ -29,9 +29,10 @@ enum { VERDICTS_END = 256 }; /* above all that there are */
 /* How a run of a script ended. */
 struct result {
     bool same;
-    size_t passed;        /* commands answered alike */
-    struct fault fault;   /* what went wrong, when it was no difference in an outcome */
-    bool outcomes_differ; /* ... and when it was */
+    size_t passed;                 /* commands answered alike */
+    struct fault fault;            /* what went wrong, when it was no difference in an outcome */
+    const struct command *command; /* whose outcomes differ, or NULL */
+    enum verdict engine_verdict, model_verdict; /* of that command */
     uint64_t verdicts[VERDICTS_END];
 };
 
@@ -75,7 +76,9 @@ static void run(const struct script *s, struct result *result, struct coverage *
         model_apply(&m, s->steps[i].time_ms, s->steps[i].command, &o);
         if (!outcomes_equal(&e.f.outcome, &o)) {
             result->same = false;
-            result->outcomes_differ = true;
+            result->command = s->steps[i].command;
+            result->engine_verdict = e.f.outcome.verdict;
+            result->model_verdict = o.outcome.verdict;
             if (say) {
                 say_difference(s, i, &e, &o);
             }
@@ -96,16 +99,23 @@ static void run(const struct script *s, struct result *result, struct coverage *
     result->same = result->same && compare_all(&e, &m) && engine_reopen(&e) == 0 &&
                    compare_all(&e, &m) && verifier_accepts(&m, &e.f.fault);
     result->fault = e.f.fault;
-    if (say && !result->same && !result->outcomes_differ) {
+    if (say && !result->same && result->command == NULL) {
         printf("  %s\n", e.f.fault.text);
     }
     engine_close(&e);
     model_release(&m);
 }
 
-/* Cuts the script down to steps that still show a difference: what came after the first one, then
+/* A cut can make a script that no generator would, which differs for another reason. */
+static bool differs_alike(const struct result *a, const struct result *b)
+{
+    return !a->same && a->command == b->command && a->engine_verdict == b->engine_verdict &&
+           a->model_verdict == b->model_verdict;
+}
+
+/* Cuts the script down to steps that still show the difference: what came after the first one, then
  * halves, quarters ... of the rest. Texts stay with the original. */
-static void shrink(struct script *s, size_t passed)
+static void shrink(struct script *s, const struct result *first)
 {
     struct script less = {.seed = s->seed};
     struct result result;
@@ -115,8 +125,8 @@ static void shrink(struct script *s, size_t passed)
     if (less.steps == NULL) {
         return;
     }
-    if (passed + 1 < s->n) {
-        s->n = passed + 1;
+    if (first->passed + 1 < s->n) {
+        s->n = first->passed + 1;
     }
     for (part = s->n / 2; part > 0; part /= 2) {
         for (from = 0; from < s->n && runs < SHRINK_RUNS_MAX; runs++) {
@@ -129,7 +139,7 @@ static void shrink(struct script *s, size_t passed)
                 less.steps[less.n - 1].ends_entry = true;
                 run(&less, &result, NULL, false);
             }
-            if (less.n == 0 || result.same) {
+            if (less.n == 0 || !differs_alike(&result, first)) {
                 from += cut;
                 continue;
             }
@@ -146,7 +156,7 @@ static void shrink(struct script *s, size_t passed)
         }
         s->steps[from].before = 0;
         run(s, &result, NULL, false);
-        s->steps[from].before = result.same ? before : 0;
+        s->steps[from].before = differs_alike(&result, first) ? 0 : before;
     }
 }
 
@@ -192,8 +202,8 @@ static void episode(uint64_t seed, unsigned number, size_t n, struct totals *t)
                ", episode %u, command %zu of %zu: the engine and the model differ\n",
                seed, number, result.passed + 1, n);
         run(&s, &result, NULL, true);
-        shrink(&s, result.passed);
-        printf("  the shortest that shows a difference (%zu commands):\n", s.n);
+        shrink(&s, &result);
+        printf("  the shortest that shows the difference (%zu commands):\n", s.n);
         say_script(&s);
         run(&s, &result, NULL, true);
     }

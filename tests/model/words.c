@@ -278,6 +278,8 @@ void say_command(FILE *out, const struct command *c)
         say(out, " password ", c->password_hash);
         say(out, " id ", c->id);
         say(out, " note ", c->note);
+        say(out, " of ", c->original);
+        say(out, " category ", c->category);
         if (c->ttl_s != 0) {
             fprintf(out, " ttl %u s", c->ttl_s);
         }
