@@ -537,7 +537,7 @@ struct deed {
     uint64_t settle_seq;  /* these as in m_note */
     int64_t prepaid_minor, taken_minor, deferred_minor, only_for_minor;
     struct m_unmatched unmatched;
-    bool withheld, is_sole_play, splits_anew;
+    bool withheld, is_sole_play, splits_anew, has_sought_play;
     enum hold_cause cause;      /* why it would be held */
     enum hold_cause stake_fate; /* of a win at level 10 */
     bool is_held;               /* with settle_seq, where review_minor does not tell */

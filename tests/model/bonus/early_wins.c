@@ -46,10 +46,11 @@ static void release(struct model *m, const struct record *win, uint64_t bet_seq)
     struct m_note *note = &m->notes[win->seq - 1];
     const bool is_large = model_above_max_win(m, &names, win->amount_minor);
 
+    m->call.late_bet_seq = bet_seq;
     if (is_large || model_is_foreign(m, &names)) {
+        model_split_held(m, win);
         note->cause = is_large ? HOLD_CAUSE_MAX_WIN : HOLD_CAUSE_CURRENCY;
     } else {
-        m->call.late_bet_seq = bet_seq;
         model_try_release(m, win);
     }
 }

@@ -68,7 +68,7 @@ const struct record *model_grant_deposit(struct model *m, const struct command *
 
     for (unsigned i = assigned->deposit.len == 0; i < 2; i++) {
         const struct m_transaction *t = model_payment(m, &asker, ids[i], true);
-        const struct record *r = t == NULL ? NULL : model_evidence(m, t);
+        const struct record *r = t == NULL || t->seq == 0 ? NULL : model_evidence(m, t);
 
         if (r != NULL && slice_equal(r->player, player)) {
             return r;
@@ -110,9 +110,11 @@ void model_forfeit_with_deposit(struct model *m, struct deed *d)
 
 bool model_is_late_spin(struct model *m, const struct deed *d)
 {
+    const struct command *c = d->c;
     uint64_t seq = model_spins_taking(m, d);
 
-    if (seq == 0) {
+    /* A win that only takes a spin's place is not a spin. */
+    if (seq == 0 || (c->type == COMMAND_WIN && c->win_kind != WIN_FREESPIN && c->spins.len == 0)) {
         return false;
     }
     const struct m_bonus *b = model_bonus(m, seq);

@@ -38,6 +38,8 @@ uint64_t model_spins_taking(struct model *m, const struct deed *d);
 bool model_may_follow(struct model *m, const struct deed *win, const struct record *settle);
 /* For a win or settle, once it is known what it replaces and whether it is held. */
 void model_split_win(struct model *m, struct deed *d);
+/* Level 11: splits a win as the bet that it has awaited, although the win stays held. */
+void model_split_held(struct model *m, const struct record *win);
 /* `settle` is the one that stood for the missing win, or NULL. */
 void model_split_release(struct model *m, struct deed *d, const struct record *win,
                          const struct record *settle);

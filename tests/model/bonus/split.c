@@ -456,6 +456,24 @@ static const struct record *awaited_bet(struct model *m, const struct record *wi
                : NULL;
 }
 
+static struct m_basis basis_of_bet(struct model *m, const struct record *bet)
+{
+    const struct m_note *stake = note_of(m, bet);
+
+    return (struct m_basis){
+        .fixed = {stake->basis.leg != 0 ? stake->basis.bonus_seq : stake->bonus.seq,
+                  stake->bonus.part, bet->amount_minor}};
+}
+
+void model_split_held(struct model *m, const struct record *win)
+{
+    const struct record *bet = awaited_bet(m, win);
+
+    if (bet != NULL) {
+        m->notes[win->seq - 1].basis = basis_of_bet(m, bet);
+    }
+}
+
 void model_split_release(struct model *m, struct deed *d, const struct record *win,
                          const struct record *settle)
 {
@@ -465,13 +483,8 @@ void model_split_release(struct model *m, struct deed *d, const struct record *w
         count(m, d, d->basis.fixed, 0, d->asked);
         d->bonus.part = d->bonus.won;
     } else if (awaited_bet(m, win) != NULL) {
-        const struct record *bet = awaited_bet(m, win);
-        const struct m_note *stake = note_of(m, bet);
-
         d->splits_anew = true;
-        d->basis = (struct m_basis){
-            .fixed = {stake->basis.leg != 0 ? stake->basis.bonus_seq : stake->bonus.seq,
-                      stake->bonus.part, bet->amount_minor}};
+        d->basis = basis_of_bet(m, awaited_bet(m, win));
         count(m, d, d->basis.fixed, 0, d->asked);
         d->bonus.part = d->bonus.won;
     } else if (m->bonuses.n > 0 && win->type != COMMAND_ADJUST) {

@@ -93,9 +93,9 @@ static bool may_repeat_import(struct model *m, const struct command *c, int64_t 
 {
     const struct command asker = {.principal = c->principal, .gateway = c->principal};
     const struct m_transaction *t = model_payment(m, &asker, c->original, false);
-    const struct m_transaction *own = model_payment(m, &asker, c->id, false);
+    const struct m_transaction *own = model_transaction(m, c->principal, slice_of(""), c->id);
 
-    if (t == NULL || !model_evidence(m, t)->imported || own != NULL) {
+    if (t == NULL || !model_evidence(m, t)->imported || model_evidence(m, own) != NULL) {
         return false;
     }
     const int64_t taken = model_taken_from(m, t->seq);

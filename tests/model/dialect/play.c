@@ -150,6 +150,9 @@ static void decide_steps(struct model *m, struct m_play *p)
     }
     model_undo(m, mark);
     s = p->rejected;
+    if (p->steps.n == 1 && s->deed.has_sought_play) { /* it has met old voids all the same */
+        model_find_play(m, &s->deed);
+    }
     if (s->outcome.record.seq > m->seq && verdict_is_recorded(s->outcome.verdict)) {
         model_write_down(m, &s->deed, s->outcome.verdict, &s->outcome);
     }

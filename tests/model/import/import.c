@@ -259,7 +259,9 @@ static enum verdict check_wallet(struct model *m, const struct m_row *row)
     if (c->gateway.len > 0 && !model_principal(m, c->gateway)->policy.shared_ids) {
         return VERDICT_SHARED_IDS_REQUIRED;
     }
-    if (model_has_tombstone(m, &row->d) || has_settle(m, c->player, currency)) {
+    /* A reversal's id is derived, so a sender's equal id is another one. */
+    if ((c->type != COMMAND_REVERSAL && model_has_tombstone(m, &row->d)) ||
+        has_settle(m, c->player, currency)) {
         return VERDICT_ALREADY_BOOKED;
     }
     return model_live_bonus(m, c->player, currency) != 0 ? VERDICT_BONUS_ACTIVE : VERDICT_APPLIED;

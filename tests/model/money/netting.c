@@ -21,7 +21,7 @@ enum verdict model_take_credit(struct model *m, struct deed *d, const struct rec
     int64_t cash = minor + note->bonus_paid_minor,
             repaid = cash - smaller(cash, credit->imported ? 0 : note->available_minor);
 
-    return model_take(m, d, (struct m_claim){credit->seq, minor, repaid, 0, 0});
+    return model_take(m, d, (struct m_claim){credit->seq, minor, .repaid_minor = repaid});
 }
 
 /* The house's part of what the player lacks, or -1 if the policy rejects that. */
@@ -67,7 +67,7 @@ enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim)
 
     claim.covered_minor += from_bonus;
     claim.owed_minor -= from_bonus;
-    claim.repaid_minor = smaller(claim.repaid_minor, claim.owed_minor) + claim.settled_minor;
+    claim.repaid_minor += claim.settled_minor;
     int64_t minor = claim.owed_minor;
     int64_t paid = smaller(minor, model_available(m, c->player, d->currency));
     int64_t lost = house_part(m, d, claim, minor - paid);
@@ -86,7 +86,7 @@ enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim)
     /* What is left of the repaid debt. An operation has counted it already. */
     int64_t repaid = model_repaid_by(m, &m->records[claim.credit_seq - 1]) - (minor - paid - lost);
 
-    return model_pay_bonus(m, d, -paid,
+    return model_pay_bonus(m, d, claim.restored_minor - paid,
                            (struct m_claim){UINT64_MAX, .repaid_minor = repaid > 0 ? repaid : 0});
 }
 

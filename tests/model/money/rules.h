@@ -111,6 +111,7 @@ struct m_claim {
     int64_t covered_minor; /* paid without available money */
     int64_t
         settled_minor; /* repaid debt of a settle and its win, whatever is owed; may be negative */
+    int64_t restored_minor; /* of a settle, and available again: it can pay what a bonus takes */
 };
 enum verdict model_take(struct model *m, struct deed *d, struct m_claim claim);
 /* Decides who pays what the deed's bonus takes from a player whose cash changes by `refund_minor`.

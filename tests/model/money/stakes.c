@@ -261,7 +261,8 @@ static bool is_unnamed_result(const struct record *r)
            r->win_kind != WIN_PROMO;
 }
 
-/* Level 11: whether the provider has rolled an earlier result back before the bet's first one. */
+/* Level 11: whether the provider has rolled an earlier result back before the bet's first one. It
+ * may book that result anew even if the rollback moved nothing, because staff had voided it. */
 static bool has_unclear_result(struct model *m, const struct record *bet)
 {
     bool is_reopened = false;
@@ -275,10 +276,9 @@ static bool has_unclear_result(struct model *m, const struct record *bet)
             return is_reopened;
         }
         if (r->type == COMMAND_ROLLBACK && r->actor.len == 0) {
-            const uint64_t subject = m->notes[r->seq - 1].subject_seq;
+            const uint64_t seq = model_transaction(m, r->principal, r->player, r->original)->seq;
 
-            is_reopened |=
-                subject != 0 && subject < bet->seq && is_unnamed_result(&m->records[subject - 1]);
+            is_reopened |= seq != 0 && seq < bet->seq && is_unnamed_result(&m->records[seq - 1]);
         }
     }
     return false;

@@ -121,6 +121,7 @@ const struct m_transaction *model_rebooked(struct model *m, const struct command
         !precedes_opening(m, r) || (role != ROLE_PLATFORM && role != ROLE_GATEWAY)) {
         return own;
     }
+    model_touch(m, model_alias(m, c, c->id), sizeof(uint64_t));
     *model_alias(m, c, c->id) = r->seq;
     return t;
 }
@@ -150,7 +151,8 @@ struct m_transaction *model_counterpart(struct model *m, const struct command *c
                                   : model_transaction(m, c->gateway, c->player, c->id);
     const struct record *r = t != NULL && t->seq != 0 ? &m->records[t->seq - 1] : NULL;
     const bool shares_rejection = r != NULL && r->type == COMMAND_DEPOSIT &&
-                                  record_is(r, "unpaid") && m->call.type != COMMAND_PAYMENT;
+                                  record_is(r, "unpaid") && m->call.type != COMMAND_PAYMENT &&
+                                  m->call.type != COMMAND_IMPORT;
 
     if (model_principal(m, c->gateway)->role != ROLE_GATEWAY || !matches(m, c, r) ||
         !is_players(c, r) || r->type != c->type || t->is_paired ||

@@ -603,7 +603,9 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
     int64_t before = taken_of(m, settle);
 
     d->taken_minor = owed - own;
-    owed = owed > 0 ? owed : 0;
+    const int64_t gained = owed < 0 ? -owed : 0;
+
+    owed += gained;
     int64_t repaid = debt_after(m, settle, before + d->taken_minor) - debt_after(m, settle, before);
     int64_t own_repaid = voids ? 0
                                : debt_after(m, original, INT64_MAX) +
@@ -621,6 +623,7 @@ enum verdict model_undo_settled(struct model *m, struct deed *d, const struct re
     repaid += own_repaid;
     return verdict != VERDICT_APPLIED
                ? verdict
-               : model_take(m, d,
-                            (struct m_claim){original->seq, owed, 0, d->asked - owed, repaid});
+               : model_take(
+                     m, d,
+                     (struct m_claim){original->seq, owed, 0, d->asked - owed, repaid, gained});
 }

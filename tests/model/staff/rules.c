@@ -113,6 +113,19 @@ static int64_t value_of(const struct model *m, const struct record *r)
            (r->type == COMMAND_WITHDRAW || takes_back_deposit(r->type) ? r->bonus.amount_minor : 0);
 }
 
+static bool has_accounts(const struct m_effect *e, struct account debit, struct account credit)
+{
+    return e->debit.kind == debit.kind && slice_equal(e->debit.name, debit.name) &&
+           e->credit.kind == credit.kind && slice_equal(e->credit.name, credit.name);
+}
+
+static void add_accounts(struct m_effect *e, const struct record *r)
+{
+    e->has_mixed_accounts |= e->n > 0 && !has_accounts(e, r->debit, r->credit);
+    e->debit = r->debit;
+    e->credit = r->credit;
+}
+
 static void add_record(const struct model *m, struct m_effect *e, const struct record *r)
 {
     unsigned i = 0;
@@ -123,6 +136,9 @@ static void add_record(const struct model *m, struct m_effect *e, const struct r
         (r->type == COMMAND_WITHDRAW || takes_back_deposit(r->type))) {
         e->forfeits = r->bonus.id;
         e->forfeited_minor = r->bonus.amount_minor;
+    }
+    if (value_of(m, r) != 0 || record_is(r, CATEGORY_MISSING_WIN)) {
+        add_accounts(e, r);
     }
     if (value_of(m, r) == 0) {
         return;
@@ -217,7 +233,8 @@ static bool same_name(struct model *m, const struct command *a, const struct com
     }
     return a->type == b->type && slice_equal(a->original, b->original) &&
            slice_equal(a->provider, b->provider) && slice_equal(a->gateway, b->gateway) &&
-           slice_equal(a->player, b->player) && slice_equal(a->round, b->round);
+           slice_equal(a->player, b->player) && slice_equal(a->round, b->round) &&
+           slice_equal(a->payload, b->payload);
 }
 
 static bool same_decimal(struct decimal a, struct decimal b)
@@ -418,7 +435,8 @@ static bool same_amounts(const struct m_effect *a, const struct m_effect *b)
         same = slice_equal(a->moved[i].currency, b->moved[i].currency) &&
                a->moved[i].minor - played == b->moved[i].minor;
     }
-    return same;
+    return same && a->has_mixed_accounts == b->has_mixed_accounts &&
+           (a->has_mixed_accounts || has_accounts(a, b->debit, b->credit));
 }
 
 static enum verdict approve(m_rule *rule, struct model *m, const struct m_approval *a,

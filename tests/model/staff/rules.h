@@ -18,6 +18,9 @@ struct m_effect {
         uint8_t scale;
         wide_sum minor;
     } moved[8];
+    /* The accounts that an approver is shown, unless the records name different ones. */
+    struct account debit, credit;
+    bool has_mixed_accounts;
     struct slice forfeits; /* from level 5: the bonus that a payment ends */
     int64_t forfeited_minor;
 };

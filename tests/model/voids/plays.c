@@ -327,7 +327,7 @@ static bool looks_for_voids(struct model *m, const struct command *c, const stru
     }
     return bet == NULL ? c->type != COMMAND_BET
                        : transaction_of(m, bet)->play != NULL || !model_stands(m, bet) ||
-                             !slice_equal(bet->round, name);
+                             (bet->round.len > 0 && !slice_equal(bet->round, name));
 }
 
 static bool is_unnamed_result(const struct record *r)
@@ -353,6 +353,7 @@ void model_find_play(struct model *m, struct deed *d)
 {
     const struct command *c = d->c;
 
+    d->has_sought_play = true;
     if (m->level_11 && c->provider.len == 0 && c->type == COMMAND_ROLLBACK) {
         d->play = corrected_by(m, c);
         return;
