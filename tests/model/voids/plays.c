@@ -397,7 +397,7 @@ bool model_continue_play(struct model *m, const struct deed *d)
         closes ? play->has_result || v.open_seq != 0
                : is_win && d->asked == 0 && play->has_result && !v.has_voided_stake;
 
-    if (!says_nothing) {
+    if (!says_nothing || (is_win && m->call.play == play)) { /* it may be corrected again */
         add(m, play, d->own, m->seq + 1);
     }
     if (closes || (is_win && model_is_result(c->bet, c->win_kind))) {
