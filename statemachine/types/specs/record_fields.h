@@ -43,16 +43,16 @@ enum record_tag {
 struct record_field {
     const char *name;
     size_t record_offset;
-    bool is_sent; /* struct command has the text too, at command_offset */
     size_t command_offset;
+    bool is_sent; /* struct command has the text too, at command_offset */
     enum record_form form;
     uint8_t tag;
     enum record_place place;
     unsigned conflict; /* the enum conflict_field of a retry that differs; 0: it may differ */
 };
 
-#define SENT(name)    #name, offsetof(struct record, name), true, offsetof(struct command, name)
-#define DECIDED(name) #name, offsetof(struct record, name), false, 0
+#define SENT(name)    #name, offsetof(struct record, name), offsetof(struct command, name), true
+#define DECIDED(name) #name, offsetof(struct record, name), 0, false
 #define PROVIDED(name, key, tag, conflict) {SENT(name), AS_LONG_ID, tag, AFTER_KIND, conflict},
 
 // clang-format off
