@@ -19,7 +19,7 @@
  * in a command (enum field_key); and two columns of struct record_field. */
 #define PROVIDER_FIELDS(X) X(spins, KEY_SPINS, 17, 0)
 
-enum record_form {
+enum record_form : uint8_t {
     AS_ID,       /* struct slice: id_valid */
     AS_LONG_ID,  /* struct slice: long_id_valid */
     AS_REASON,   /* struct slice: reason_valid */
@@ -28,7 +28,7 @@ enum record_form {
 };
 
 /* Where a field stands in an entry's JSON. Within a place, the order is that of the table. */
-enum record_place { BEFORE_KIND, AFTER_KIND, AFTER_BONUS };
+enum record_place : uint8_t { BEFORE_KIND, AFTER_KIND, AFTER_BONUS };
 
 /* Tags are in the hash chain: never renumber, only add. These are the tags without a row. */
 enum record_tag {
