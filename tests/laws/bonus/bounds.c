@@ -101,6 +101,16 @@ static bool is_stake_of(const struct entry *e, const struct entry *win)
            (e == win->named || (e->leg == win->leg && is_in_round(e, anchor_of(win))));
 }
 
+static bool is_held_for_bet(struct trial *t, const struct record *win)
+{
+    struct fixture *f = &t->run.memory;
+    struct transaction row;
+    const int rc = state_transaction_of(&f->machine->state, win, &row, &f->fault);
+
+    assert(rc == 1);
+    return win->held && row.hold_cause == HOLD_CAUSE_BET_UNKNOWN;
+}
+
 static void read_win(struct trial *t, struct bounds *b, struct entry *win, const struct record *r)
 {
     struct entry *bet = find(b, r->principal, r->bet), *spins = NULL;
@@ -109,6 +119,7 @@ static void read_win(struct trial *t, struct bounds *b, struct entry *win, const
     win->named = bet != NULL && bet->type == COMMAND_BET ? bet : NULL;
     win->replaced = record_provisional_minor(r);
     win->promo = r->win_kind == WIN_PROMO;
+    win->awaits_bet = is_held_for_bet(t, r);
     bool names_stake = win->named != NULL && bet->amount > 0 && bet->round[0] != '\0';
 
     win->by_own_bet =
@@ -146,21 +157,35 @@ static void read_win(struct trial *t, struct bounds *b, struct entry *win, const
     }
 }
 
+/* A provider reinstates a bet by naming its rollback. Staff's retake names the voided entry. */
 static void read_rollback(struct bounds *b, struct entry *rollback, const struct record *r)
 {
     struct entry *original = find(b, r->principal, r->original);
 
-    if (original == NULL || original->type != COMMAND_ROLLBACK) {
-        rollback->named = original;
+    if (original == NULL) {
+        return;
     }
-    if (rollback->named != NULL) {
-        original->stands = false;
-    } else if (original != NULL && r->reinstates) {
-        struct entry *bet = original->named;
+    if (r->reinstates) {
+        struct entry *e = original->type == COMMAND_ROLLBACK ? original->named : original;
 
-        bet->stands = true;
-        if (bet->bonus != NULL && bet->wagered > 0 && bet->bonus == bounds_active(b, r->at_ms)) {
-            check_wagering(b, bet->bonus);
+        e->stands = true;
+        if (e->bonus != NULL && e->wagered > 0 && e->bonus == bounds_active(b, r->at_ms)) {
+            check_wagering(b, e->bonus);
+        }
+    } else if (original->type != COMMAND_ROLLBACK) {
+        rollback->named = original;
+        original->stands = false;
+    }
+}
+
+/* A win that was held for its bet is split like the first standing bet after it in its round. */
+static void read_release(struct bounds *b, struct entry *win)
+{
+    win->held = false;
+    for (const struct entry *e = win; win->awaits_bet && e < end_of(b); e++) {
+        if (e->type == COMMAND_BET && e->stands && is_in_round(e, win)) {
+            win->overtaken = e->amount > 0 ? e : NULL;
+            return;
         }
     }
 }
@@ -198,7 +223,7 @@ static void read_record(struct trial *t, struct bounds *b, const struct record *
         b->n--;
     }
     if (r->type == COMMAND_WIN_RELEASE && original != NULL) {
-        original->held = false;
+        read_release(b, original);
     } else if (r->type == COMMAND_BONUS_END && original != NULL) {
         original->ended = true;
     } else if (r->type == COMMAND_WITHDRAW && active != NULL) {
@@ -248,6 +273,10 @@ static struct range share_of(struct bounds *b, const struct entry *win, const st
     if (win->bonus != NULL || win->promo) { /* Exception: a promo win is cash. */
         return win->bonus == bonus ? got : (struct range){0, 0};
     }
+    if (win->overtaken != NULL) {
+        stakes = win->overtaken->amount;
+        parts = win->overtaken->bonus == bonus ? win->overtaken->part : 0;
+    }
     for (const struct entry *e = b->entries; e < win; e++) {
         if (is_stake_of(e, win) && (!win->by_own_bet || e == win->named)) {
             int64_t part = e->bonus == bonus ? e->part : 0;
@@ -268,7 +297,8 @@ static struct range payments_of(struct trial *t, struct bounds *b, const struct 
 {
     struct range paid = {0, 0};
 
-    for (const struct entry *e = bonus; e < end_of(b); e++) {
+    /* An early win may be older than the bonus of its bet. */
+    for (const struct entry *e = b->entries; e < end_of(b); e++) {
         struct range share = {0, 0};
 
         if (e->stands && (e->type == COMMAND_WIN || e->type == COMMAND_SETTLE)) {

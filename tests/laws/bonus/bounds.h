@@ -1,8 +1,8 @@
 /* Bounds on the cash that a player may have had from bonuses, worked out from the ledger.
  *
- * From the rules it takes only the terms of a grant, and the leg and bonus part of a bet. It
- * ignores what records say about wins, wagering, value and conversion. Zero-initialize; one thread.
- */
+ * From the rules it takes only the terms of a grant, the leg and bonus part of a bet, and whether a
+ * win is held for its bet. It ignores what records say about the split of a win, wagering, value
+ * and conversion. Zero-initialize; one thread. */
 #ifndef FLORIN_LAWS_BONUS_BOUNDS_H
 #define FLORIN_LAWS_BONUS_BOUNDS_H
 
@@ -18,9 +18,10 @@ struct entry {
     uint64_t leg; /* the first stake of the leg that a bet joined or a win is for; 0: no bonus */
     int64_t amount;
     int64_t replaced; /* of a settle, by this win */
-    bool stands, held;
+    bool stands, held, awaits_bet;
     /* A win's bet, or what a rollback reversed. */
     struct entry *named;
+    const struct entry *overtaken; /* the bet that an early win was released for, or NULL */
     /* The grant that a bet's leg or a free spin belongs to, or NULL. */
     struct entry *bonus;
     int64_t part, wagered; /* of a bet */
