@@ -1,5 +1,7 @@
 /* Law 1: an operation followed at once by its reversal leaves balance, debt, holds and limit usage
  * as before. The upgrade may come between the two. */
+#include <sys/param.h>
+
 #include "tests/laws/laws.h"
 
 static void expect_undo(struct trial *t, struct text reversal, const struct books *before,
@@ -56,11 +58,21 @@ static void undo_win(struct trial *t)
     expect_undo(t, any_reversal(t, "w"), &before, EVERYTHING);
 }
 
+/* Exception: staff cannot void a bet while a win stands that may have overtaken that bet. The
+ * provider can still roll the bet back. */
+static void reverse_in_round(struct trial *t, const char *id, bool follows_win)
+{
+    if (!deliver(t, any_reversal(t, id)) && follows_win &&
+        last_verdict(t) == VERDICT_BET_HAS_RESULT) {
+        deliver(t, rollback(t, any_route(t), expand(t, "un-%s", id).chars, id));
+    }
+}
+
 static void undo_round(struct trial *t)
 {
     struct books before = books_now(t);
     struct text ids[6], of_bet = {""};
-    unsigned n = 0;
+    unsigned n = 0, first_win = COUNT_OF(ids);
 
     for (unsigned i = 0; i < COUNT_OF(ids); i++) {
         unsigned amount = any_amount(t);
@@ -72,6 +84,7 @@ static void undo_round(struct trial *t)
             of_bet = expand(t, "bet %s", ids[n++].chars);
         } else if (one_in(t, 2) &&
                    deliver(t, win(t, route, ids[n].chars, amount, round, of_bet.chars))) {
+            first_win = MIN(first_win, n);
             optional(t, "{%s|}", release(t, ids[n++].chars).chars);
         }
     }
@@ -84,7 +97,8 @@ static void undo_round(struct trial *t)
     if (one_in(t, 3)) {
         upgrade(t);
         while (n > 1) {
-            deliver(t, any_reversal(t, ids[--n].chars));
+            n--;
+            reverse_in_round(t, ids[n].chars, first_win < n);
         }
     }
     shuffle(t, ids, n);
