@@ -23,7 +23,8 @@ struct spins {
     int64_t cash_minor; /* that its wins have paid */
 };
 
-static void win_spins(struct trial *t, struct spins *s, unsigned number)
+/* With `has_collector`, a bonus without a reference may take the wins of unknown spins. */
+static void win_spins(struct trial *t, struct spins *s, unsigned number, bool has_collector)
 {
     const struct books before = books_now(t);
 
@@ -42,7 +43,7 @@ static void win_spins(struct trial *t, struct spins *s, unsigned number)
            "under late_spins, no spin is cash before staff release it");
     optional(t, "%s", release(t, "w&").chars);
     if (s->cap == 0) {
-        expect(t, !bonuses_changed(t, &before) || rise(t, &before, TO_WAGER) == 0,
+        expect(t, has_collector || !bonuses_changed(t, &before) || rise(t, &before, TO_WAGER) == 0,
                "a win is no free spin of a bonus with another reference");
         return;
     }
@@ -55,12 +56,16 @@ static void win_spins(struct trial *t, struct spins *s, unsigned number)
 void spins_follow_their_reference(struct trial *t)
 {
     struct spins spins[GRANTS] = {0};
+    const bool had_bonuses = t->has_bonuses;
     unsigned newest = 0;
 
     upgrade(t);
     end_bonuses(t);
-    /* So that only these bonuses can have a win without a known reference. */
-    submit(t, "bonus plain office ann @ 0 wagering 1 cap 1 spins other");
+    /* So that only these bonuses can have a win without a known reference. A player in debt gets no
+     * grant, and keeps the history's bonus for such wins. */
+    const bool has_collector =
+        !submit(t, "bonus plain office ann @ 0 wagering 1 cap 1 spins other") && had_bonuses;
+
     submit(t, "forfeit plain office ann");
     for (unsigned step = 0; step < STEPS; step++) {
         const unsigned number = chance_below(&t->chance, GRANTS), cap = any_amount(t);
@@ -82,7 +87,7 @@ void spins_follow_their_reference(struct trial *t)
             optional(t, "{bet b& game ann @ $ round r|bet b& other ann @ $ round o&}");
             spins[newest].converted |= rise(t, &before, CONVERSIONS) > 0;
         } else {
-            win_spins(t, &spins[number], number);
+            win_spins(t, &spins[number], number, has_collector);
         }
     }
 }

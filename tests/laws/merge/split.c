@@ -202,6 +202,9 @@ bool send_split(struct split *s, unsigned copies, struct text line, bool crosses
             same &= rise(s->copies[copy], &own, SHORTFALL) == rise(t, &before, SHORTFALL);
             same &= crosses ? verdict == VERDICT_APPLIED
                             : rise(s->copies[copy], &own, NET) == rise(t, &before, NET);
+            /* Without the stray's cash, the owner may stake bonus funds that a win then hides. */
+            same &= crosses || copy != OWNER ||
+                    rise(s->copies[copy], &own, TO_WAGER) == rise(t, &before, TO_WAGER);
             /* Exception: what only the stray has done to a bonus is left to staff. */
             same &= crosses || copies != 1 << STRAY ||
                     !(bonus_named_since(t, seq) || bonus_named_since(s->copies[copy], own_seq));
