@@ -89,15 +89,18 @@ static struct text any_id(struct story *x, bool of_bet)
                   chance_below(&x->trial->chance, of_bet ? x->n_bets : x->n_wins));
 }
 
-static bool resolve(struct story *x, const char *id)
+static void resolve(struct story *x, unsigned number)
 {
-    const bool has_choices = x->trial->run.level >= FEATURE_LEVEL_10;
-
-    return submit(
-        x->trial,
-        "do office {void reason=x|win_release %s|win_release %s} provider=plain original=%s",
+    struct trial *t = x->trial;
+    const bool has_choices = t->run.level >= FEATURE_LEVEL_10;
+    const struct text line = expand(
+        t, "do office {void reason=x|win_release %s|win_release %s} provider=plain original=w%u",
         has_choices ? "{without_stake=yes||} {another_win=yes|missing_win=yes|}" : "",
-        has_choices ? "{another_win=yes|}" : "", id);
+        has_choices ? "{another_win=yes|}" : "", number);
+
+    if (deliver(t, line) && !t->lines[t->n_lines - 1].replayed) {
+        x->keeps_voids[number] |= strstr(line.chars, "without_stake") != NULL;
+    }
 }
 
 static void staff_step(struct story *x)
@@ -120,7 +123,7 @@ static void staff_step(struct story *x)
         submit(t, "do office void provider=plain original=%s reason=x", any_id(x, true).chars);
         break;
     default:
-        resolve(x, any_id(x, false).chars);
+        resolve(x, chance_below(&t->chance, x->n_wins));
     }
 }
 
@@ -187,7 +190,7 @@ void story_resolve_holds(struct story *x)
              story_find(x, "w%u", i, &win) && entry_is_held(&win) && win.transaction.rolled_by == 0;
              tries++) {
             assert(tries < 100);
-            resolve(x, expand(x->trial, "w%u", i).chars);
+            resolve(x, i);
         }
     }
 }

@@ -24,6 +24,7 @@ struct story {
     uint64_t first_seq;
     unsigned n_bets, n_wins, n_ids;
     struct text wins[STORY_WINS]; /* the lines of w0, w1, ...; the bets are b0 and b1 */
+    bool keeps_voids[STORY_WINS]; /* staff have released that win with `without_stake` */
     bool is_voided;               /* staff have voided round r */
     bool is_strict;               /* the operator has chosen `checked` or `once` for /v1 */
     bool has_ceilings;            /* from level 11, it may have ceilings and stops */

@@ -127,6 +127,39 @@ static bool is_first_win(const struct story *x, const struct record *win)
     return !story_find(x, "s:settle", 0, &other);
 }
 
+static bool names_releaser(const struct story *x, const struct entry_ref *win)
+{
+    struct fixture *f = &x->trial->run.memory;
+    struct record release;
+
+    return state_record(&f->machine->state, win->transaction.released_by, &release, &f->fault) ==
+               0 &&
+           release.type == COMMAND_WIN_RELEASE && slice_is(release.actor, "office");
+}
+
+static bool names_lost_bet(const struct story *x, const struct record *win)
+{
+    struct entry_ref bet;
+
+    return win->bet.len > 0 &&
+           !(story_find(x, "b%u", (unsigned)(win->bet.base[1] - '0'), &bet) && stands(&bet));
+}
+
+/* Exception: from level 11, a release with `without_stake`, or of a prize, says that the win is not
+ * the voided bet's. Another standing bet then counts as its stake. */
+static bool needs_row(const struct story *x, unsigned number, const struct entry_ref *win)
+{
+    const bool is_chosen = x->trial->run.level >= FEATURE_LEVEL_11 &&
+                           win->transaction.released_by != 0 &&
+                           (x->keeps_voids[number] || win->record.win_kind == WIN_PROMO) &&
+                           !names_lost_bet(x, &win->record);
+
+    if (is_chosen) {
+        expect(x->trial, names_releaser(x, win), "a release names who has made it");
+    }
+    return lacks_stake(x, &win->record, !is_chosen && is_first_win(x, &win->record));
+}
+
 static void stakeless_win_is_listed(struct trial *t)
 {
     bool has_both = false, has_retake = false;
@@ -140,8 +173,7 @@ static void stakeless_win_is_listed(struct trial *t)
     story_resolve_holds(&x);
     for (unsigned i = 0; i < x.n_wins; i++) {
         has_both |= story_find(&x, "w%u", i, &entry) && stands(&entry) &&
-                    entry.record.amount_minor > 0 &&
-                    lacks_stake(&x, &entry.record, is_first_win(&x, &entry.record));
+                    entry.record.amount_minor > 0 && needs_row(&x, i, &entry);
     }
     for (unsigned i = 0; i < x.n_bets; i++) {
         has_retake |= story_find(&x, "b%u", i, &entry) && entry.transaction.reinstated_by != 0;
