@@ -12,7 +12,8 @@ import { run } from '../e2e/support/util.js';
 
 export const MODULES = join(ROOT, 'tests/clients/node_modules');
 const DAYS = join(ROOT, 'tests/clients/days');
-const DOTNET = join(BUILD, 'clients/conda/lib/dotnet');
+const SDK = join(BUILD, 'clients/conda/dotnet-sdk/lib/dotnet');
+const ASPNET = join(BUILD, 'clients/conda/dotnet-aspnetcore/lib/dotnet');
 
 /** Runs a command in `cwd`, which must succeed, and returns what it printed. */
 export async function must(cwd, [program, ...args], env = {}) {
@@ -23,8 +24,8 @@ export async function must(cwd, [program, ...args], env = {}) {
 
 const filesIn = (dir, ending) => readdirSync(dir, { recursive: true }).filter((name) => name.endsWith(ending)).map((name) => join(dir, name));
 
-/** The one version's directory in a directory of .NET. */
-const versionIn = (dir) => join(DOTNET, dir, readdirSync(join(DOTNET, dir))[0]);
+/** The one version's directory in a directory of the .NET SDK. */
+const versionIn = (dir) => join(SDK, dir, readdirSync(join(SDK, dir))[0]);
 
 function write(path, text) {
   mkdirSync(dirname(path), { recursive: true });
@@ -40,16 +41,16 @@ function openapiGenerator(dir, major, generator, output, ...options) {
 
 /** The compiler is called directly, with the JSON library that NSwag ships, so that NuGet is not needed. */
 async function csharp(dir) {
-  const dotnet = ['env', 'DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1', join(DOTNET, 'dotnet')];
+  const dotnet = (root) => ['env', 'DOTNET_SYSTEM_GLOBALIZATION_INVARIANT=1', join(root, 'dotnet')];
   const nswag = join(MODULES, 'nswag/bin/binaries/Net100');
-  await must(dir, [...dotnet, join(nswag, 'dotnet-nswag.dll'), 'openapi2csclient', '/input:openapi.yaml', '/output:Client.cs']);
+  await must(dir, [...dotnet(ASPNET), join(nswag, 'dotnet-nswag.dll'), 'openapi2csclient', '/input:openapi.yaml', '/output:Client.cs']);
   await must(dir, ['cp', join(nswag, 'Newtonsoft.Json.dll'), '.']);
   const libraries = [...filesIn(join(versionIn('packs/Microsoft.NETCore.App.Ref'), 'ref'), '.dll'), 'Newtonsoft.Json.dll'];
   const compiler = join(versionIn('sdk'), 'Roslyn/bincore/csc.dll');
-  await must(dir, [...dotnet, compiler, '-nologo', '-out:day.dll', ...libraries.map((path) => `-r:${path}`), 'Client.cs', join(DAYS, 'Day.cs')]);
+  await must(dir, [...dotnet(SDK), compiler, '-nologo', '-out:day.dll', ...libraries.map((path) => `-r:${path}`), 'Client.cs', join(DAYS, 'Day.cs')]);
   const framework = { name: 'Microsoft.NETCore.App', version: '10.0.0' };
   write(join(dir, 'day.runtimeconfig.json'), JSON.stringify({ runtimeOptions: { framework } }));
-  return [...dotnet, 'day.dll'];
+  return [...dotnet(SDK), 'day.dll'];
 }
 
 async function java(dir) {

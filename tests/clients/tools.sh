@@ -4,7 +4,8 @@
 set -euo pipefail
 
 tools=$(realpath -m "${1:?usage: tests/clients/tools.sh DIRECTORY}")
-conda=('dotnet-sdk=10.0.100' 'dotnet-aspnetcore=10.0.0') # NSwag needs ASP.NET
+# NSwag needs ASP.NET. Each package requires its own version of the runtime, so each gets a directory.
+conda=('dotnet-sdk=10.0.401' 'dotnet-aspnetcore=10.0.0')
 
 "$(dirname "$0")/../../cluster-config/tools/deps.sh" run clients
 [ "$(cat "$tools/installed" 2>/dev/null)" != "${conda[*]}" ] || exit 0
@@ -15,5 +16,7 @@ fi
 
 echo "clients-test: installing .NET in $tools"
 rm -rf "${tools:?}/conda"
-micromamba create -qy -p "$tools/conda" --override-channels -c conda-forge "${conda[@]}"
+for package in "${conda[@]}"; do
+    micromamba create -qy -p "$tools/conda/${package%=*}" --override-channels -c conda-forge "$package"
+done
 echo "${conda[*]}" >"$tools/installed"
