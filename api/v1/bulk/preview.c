@@ -106,7 +106,7 @@ static void make_seen(struct bulk *b)
     bulk_job_append(&all, &job);
     for (size_t i = 0; i < b->n; i++) {
         /* A lifted stop would pay the rows that the preview has skipped. */
-        bytes_append_u8(&all, b->lines[i].result.notices & (job.order.include | BULK_STOP_ACTIVE));
+        bytes_append_u16(&all, b->lines[i].result.notices & (job.order.include | BULK_STOP_ACTIVE));
     }
     bytes_append_u64(&all, b->facts != NULL ? b->facts->digest : 0);
     crypto_generichash(hash, sizeof hash, all.base, all.len, NULL, 0);

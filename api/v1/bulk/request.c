@@ -96,11 +96,11 @@ static int read_include(struct exchange *x, struct bulk_order *order)
         const unsigned notice = notice_named(value_text(v));
 
         is_valid = notice != 0 && notice != BULK_SINCE;
-        order->include |= (uint8_t)notice;
+        order->include |= (uint16_t)notice;
     }
     return is_valid ? 0
                     : malformed(x, "include: expected a list of restricted, same_amount, by_hand, "
-                                   "stopped, voided_win, same_rows and exception");
+                                   "stopped, voided_win, resent, same_rows and exception");
 }
 
 /* A field that the operation would ignore is refused. */

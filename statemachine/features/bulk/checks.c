@@ -8,6 +8,7 @@
 
 #include "statemachine/features/stops/stops.h"
 #include "statemachine/rules/fees/request.h"
+#include "statemachine/rules/stake/stake.h"
 #include "statemachine/state/changed_play.h"
 #include "statemachine/state/settlement.h"
 
@@ -86,6 +87,21 @@ static bool is_credit_of_row(const struct record *e, const struct bulk_row *row)
            slice_equal(e->currency, row->currency) && e->requested_minor == row->amount_minor;
 }
 
+/* A win that its provider has rolled back may have a successor, which staff had voided too. */
+static bool check_reversed(struct row_case *r, const struct entry_ref *win)
+{
+    const struct bulk_order *order = &r->job->order;
+
+    if (order->operation == BULK_RELEASE || (order->include & BULK_RESENT) != 0 ||
+        stake_is_void(r->state, win->transaction.rolled_by) ||
+        !bulk_play_was_resent(r->state, win)) {
+        return is_done(r);
+    }
+    r->result.state = BULK_SKIPPED;
+    r->result.notices = BULK_RESENT;
+    return false;
+}
+
 static bool check_win(struct row_case *r)
 {
     const struct bulk_order *order = &r->job->order;
@@ -104,7 +120,10 @@ static bool check_win(struct row_case *r)
     if (!is_credit_of_row(&win.record, &r->row)) {
         return refuse(r, VERDICT_OTHER_WIN);
     }
-    if (t->rolled_by != 0 || (releases && t->released_by != 0)) {
+    if (t->rolled_by != 0) {
+        return check_reversed(r, &win);
+    }
+    if (releases && t->released_by != 0) {
         return is_done(r);
     }
     if ((releases || order->only_held) && !entry_is_held(&win)) {
@@ -119,6 +138,7 @@ static bool check_win(struct row_case *r)
         return refuse(r, VERDICT_TOO_MANY_ROWS);
     }
     r->result.notices |= releases && stop_covers_credit(s, &win) ? BULK_STOP_ACTIVE : 0;
+    r->result.notices |= bulk_play_was_resent(s, &win) ? BULK_RESENT : 0;
     return true;
 }
 

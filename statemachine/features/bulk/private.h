@@ -4,6 +4,7 @@
  *   rows.c     decides a wallet's rows, or previews them
  *   checks.c   which wins, plays and locks a job leaves alone
  *   traces.c   the notices of a row
+ *   resent.c   the notice of a win whose play was resent after a restore
  *   queries.c  reads all that, and searches the ledger for a provider's wins
  *
  * TABLE_BULK has the keys of enum bulk_table_key. TABLE_BULK_ROW has each row's result under the
@@ -42,8 +43,8 @@ bool bulk_may_run(const struct state *s, const struct bulk_job *job);
 
 /* ---- One row ---- */
 
-/* The stored result of the row with this key, or an empty slice. */
-struct slice bulk_kept_result(const struct state *s, const struct bulk_key *key);
+/* The result or trace under this key, or an empty slice. */
+struct slice bulk_row_value(const struct state *s, const struct bulk_key *key);
 
 struct row_case {
     struct state *state;
@@ -61,5 +62,8 @@ bool bulk_check_row(struct row_case *r, const struct player *player);
 void bulk_find_notices(struct row_case *r, const struct player *player);
 /* After the row has been applied: its trace is then no notice for the job's other rows. */
 void bulk_claim_trace(const struct row_case *r);
+
+/* resent.c: whether staff may have decided the win's play in entries that a restore has lost. */
+bool bulk_play_was_resent(const struct state *s, const struct entry_ref *win);
 
 #endif

@@ -52,7 +52,7 @@ static void find_results(const struct state *s, struct cursor keys, struct bytes
 
     for (unsigned n = 0; n < BULK_PART_ROWS && keys.left >= sizeof key; n++) {
         cursor_copy(&keys, &key, sizeof key);
-        const struct slice kept = bulk_kept_result(s, &key);
+        const struct slice kept = bulk_row_value(s, &key);
 
         if (kept.len > 0) {
             append(out, kept);

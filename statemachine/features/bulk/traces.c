@@ -64,11 +64,10 @@ static void follow_trace(struct row_case *r, struct bulk_key key, uint64_t from_
                          enum bulk_notice notice)
 {
     const struct state *s = r->state;
+    const struct slice value = bulk_row_value(s, &key);
     struct trace trace;
-    struct slice value;
 
-    if (!exit_check(s, layers_get(&s->layers, TABLE_BULK_ROW, slice_of_bulk_key(&key), &value,
-                                  s->exit->fault))) {
+    if (value.len == 0) {
         return;
     }
     if (value.len != sizeof trace) {
@@ -84,7 +83,7 @@ static void follow_trace(struct row_case *r, struct bulk_key key, uint64_t from_
     /* A trace from the future preceded a reset of ledger time. */
     const bool is_since = at_ms > r->job->seen_ms && at_ms <= s->clock_ms;
 
-    r->result.notices |= (uint8_t)(is_since ? BULK_SINCE : notice);
+    r->result.notices |= (uint16_t)(is_since ? BULK_SINCE : notice);
 }
 
 static bool gives(const struct row_case *r)

@@ -26,7 +26,7 @@ static void order_append(struct bytes *out, const struct bulk_order *o)
 {
     bytes_append_u8(out, (uint8_t)o->operation);
     bytes_append_u8(out, (o->only_held ? ONLY_HELD : 0) | (o->allow_debt ? ALLOW_DEBT : 0));
-    bytes_append_u8(out, o->include);
+    bytes_append_u16(out, o->include);
     bytes_append_u32(out, o->n_rows);
     bytes_append(out, o->digest, HASH_BYTES);
     text_append(out, o->provider);
@@ -39,7 +39,7 @@ static bool order_valid(const struct bulk_order *o)
     const bool has_terms = bonus_terms_decode(o->terms, &(struct bonus_terms){0}) == 0;
 
     return o->operation < BULK_OPERATIONS && o->n_rows > 0 && o->n_rows <= BULK_ROWS_MAX &&
-           (o->include & BULK_SINCE) == 0 &&
+           (o->include & BULK_SINCE) == 0 && o->include >> BULK_NOTICES == 0 &&
            (o->operation == BULK_BONUS ? has_terms : o->terms.len == 0) &&
            (o->operation == BULK_RESOLVE
                 ? bulk_is_version(o->category)
@@ -54,7 +54,7 @@ static struct bulk_order order_take(struct cursor *in)
 
     o.only_held = flags & ONLY_HELD;
     o.allow_debt = flags & ALLOW_DEBT;
-    o.include = cursor_u8(in);
+    o.include = cursor_u16(in);
     o.n_rows = cursor_u32(in);
     cursor_copy(in, o.digest, HASH_BYTES);
     o.provider = text_take_id(in);
@@ -133,7 +133,7 @@ void bulk_result_append(struct bytes *out, const struct bulk_result *r)
 {
     bytes_append_u8(out, (uint8_t)r->state);
     bytes_append_u16(out, (uint16_t)r->verdict);
-    bytes_append_u8(out, r->notices);
+    bytes_append_u16(out, r->notices);
     bytes_append_u8(out, r->is_kept);
     bytes_append_u64(out, r->seq);
     bytes_append_u64(out, r->win_ms);
@@ -148,7 +148,7 @@ struct bulk_result bulk_result_take(struct cursor *in)
     struct bulk_result r = {.state = cursor_u8(in)};
 
     r.verdict = cursor_u16(in);
-    r.notices = cursor_u8(in);
+    r.notices = cursor_u16(in);
     r.is_kept = cursor_u8(in) != 0;
     r.seq = cursor_u64(in);
     r.win_ms = cursor_u64(in);

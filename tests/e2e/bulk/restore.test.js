@@ -88,8 +88,8 @@ test('a job that takes the name of a lost one shows the rows that were booked wi
   }
 });
 
-// Follows "Lost voids" in docs/operating/bulk-jobs.md.
-test('a clerk who repeats lost voids is told of the lost decisions, and can restore each version', async () => {
+// Follows "Resent plays" in docs/operating/bulk-jobs.md.
+test('a repeated job skips the plays whose decisions may be lost, and a clerk can restore each version', async () => {
   const kept = { provider: 505_00000n, casino: 100_00000n, both: 105_00000n };
   const versions = Object.keys(kept);
   const winOf = (version, id, amount) => ({ id: `${id}-${version}`, player: `took-${version}`, currency: 'EUR', amount, round: 'r' });
@@ -118,17 +118,18 @@ test('a clerk who repeats lost voids is told of the lost decisions, and can rest
   await home.ctlOk('shard', 'repair', '--timeout', '90s');
   await home.ctlOk('cluster', 'open', '--resend', '--shard', 's2', '--timeout', '90s');
   await send([...wrong, ...later]);
-  assert.match((await clerk('resume', 'broken', '--dry-run')).stderr, /provider's version of a play, do not resume.*#lost-voids/);
+  const resumed = await clerk('resume', 'broken', '--output', 'broken.csv');
+  assert.equal(resumed.code, 1);
+  assert.match(resumed.stdout, /took-provider .*skipped .*resent/);
+  for (const version of versions) assert.equal((await fundsOf(home, `took-${version}`)).available, kept.provider);
 
-  await home.ctlOk('bulk', 'show', 'broken', '--output', 'broken.csv');
   home.write('rest.csv', readFileSync(home.path('broken.csv'), 'utf8').replace(/^took-provider,.*\r\n/m, ''));
-  assert.equal((await clerk('void', 'broken-again', '--provider', 'demo', '--file', 'rest.csv')).code, 0);
-  await complete(home, 'platform', { id: 'later', operation: 'void', ...fileOf([winOf('casino', 'later', '5')]) });
+  assert.equal((await clerk('void', 'broken-again', '--provider', 'demo', '--file', 'rest.csv', '--include', 'resent')).code, 0);
+  await complete(home, 'platform', { id: 'later', operation: 'void', include: ['resent'], ...fileOf([winOf('casino', 'later', '5')]) });
 
   const { code, stderr } = await clerk('resume', 'provider');
   assert.equal(code, 1);
   assert.match(stderr, /1 row is waiting[^]*--dry-run shows the cause/);
-  assert.doesNotMatch(stderr, /do not resume/);
   assert.match((await clerk('resume', 'provider', '--dry-run')).stdout, /refused +stale/);
   await home.ctlOk('cluster', 'open', '--timeout', '90s');
   await assertKept();

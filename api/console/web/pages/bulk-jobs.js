@@ -80,14 +80,11 @@ function runningPage(run) {
  * @param {BulkJob} job
  * @param {number} waiting
  */
-function statusText({ status, operation }, waiting) {
+function statusText({ status }, waiting) {
   if (status === 'running') return 'This tab is not running the job, which moves only while someone does. Continue is safe even if a colleague runs it too.';
   if (waiting === 0) return status === 'stopped' ? 'Every row had run when the job stopped. Resume only marks it as finished.' : undefined;
   const cause = status === 'stopped' ? 'Staff, a restore or the end of its seven days have stopped the job.' : 'A restore has lost rows of the job, or kept them from running.';
-  const decisions = operation !== 'void' ? '' : ' A restore that has lost voids has also lost the decisions on their plays. ' +
-    "If staff had taken the provider's version of a play, do not resume: that would void its win again. " +
-    "Download the result instead, take that win out, and start a new job from the file. If they had taken the casino's version, void the play's later wins too.";
-  return `${cause} Its ${plural(waiting, 'waiting row')} can be resumed within seven days of its first start.${decisions}`;
+  return `${cause} Its ${plural(waiting, 'waiting row')} can be resumed within seven days of its first start.`;
 }
 
 /** @param {BulkJob} job */

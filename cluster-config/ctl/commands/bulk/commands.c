@@ -223,33 +223,12 @@ static int run(struct ctl *ctl, char **args, int)
     return ctl_bulk_run(ctl, args[0]);
 }
 
-/* The preview cannot show a decision that a restore has lost, so only the reader can know of it. */
-static int explain_lost_decisions(struct ctl *ctl, const char *id)
-{
-    struct ctl_reply reply = {0};
-    char path[CTL_PATH_MAX];
-
-    ctl->patient = true;
-    const int rc = ctl_bulk_path(path, id, "") ? ctl_call(ctl, path, NULL, &reply) : CTL_USAGE;
-
-    if (rc == CTL_OK && ctl_text_is(reply.body, "operation", "void")) {
-        fputs("A restore that has lost voids of this job has also lost the decisions on their "
-              "plays. If staff had taken the provider's version of a play, do not resume: that "
-              "would void its win again. If they had taken the casino's, void its later wins too. "
-              "See docs/operating/bulk-jobs.md#lost-voids\n",
-              stderr);
-    }
-    ctl_reply_release(&reply);
-    return rc;
-}
-
 static int resume(struct ctl *ctl, char **args, int)
 {
     char path[CTL_PATH_MAX];
-    const int rc =
-        ctl_bulk_path(path, args[0], "/resume") ? explain_lost_decisions(ctl, args[0]) : CTL_USAGE;
 
-    return rc == CTL_OK ? start(ctl, path, args[0], json_object()) : rc;
+    return ctl_bulk_path(path, args[0], "/resume") ? start(ctl, path, args[0], json_object())
+                                                   : CTL_USAGE;
 }
 
 static int stop(struct ctl *ctl, char **args, int)
