@@ -4,7 +4,8 @@
 
 #include "cluster-config/ctl/base/ctl.h"
 
-/* Prints the response's `preview` or `result`, and takes it out. Does nothing with --json. */
+/* Prints the response's `preview` or `result`, and takes it out. If the response is a job, turns
+ * its lists into text. Does nothing with --json. */
 void ctl_print_bulk_summary(const struct ctl *ctl, json_t *response);
 
 #endif

@@ -9,6 +9,8 @@
  * resent entry leaves a trace under the names of its play, which a row reads by point lookups. */
 #include "statemachine/features/bulk/private.h"
 
+#include <sys/param.h>
+
 #include "statemachine/rules/fees/request.h"
 #include "statemachine/state/settlement.h"
 
@@ -38,6 +40,14 @@ static struct trace read_trace(const struct state *s, const struct bulk_key *key
 
 /* ---- Writing ---- */
 
+static void add_seq(struct trace *trace, uint64_t seq)
+{
+    if (seq != 0) {
+        trace->first_seq = trace->first_seq != 0 ? MIN(trace->first_seq, seq) : seq;
+        trace->last_seq = MAX(trace->last_seq, seq);
+    }
+}
+
 static void add_to_trace(struct state *s, const struct record *e, const char *kind,
                          struct slice name)
 {
@@ -49,10 +59,15 @@ static void add_to_trace(struct state *s, const struct record *e, const char *ki
     uint8_t value[2 * sizeof(uint64_t) + 1];
 
     if (e->type == COMMAND_BET || e->type == COMMAND_ROUND_CLOSE) {
+        /* A win that has overtaken its bet could not know this round. */
+        const struct bulk_key of_id = trace_key(e, "id", e->id);
+        const struct trace early = read_trace(s, &of_id);
+
+        add_seq(&trace, early.first_seq);
+        add_seq(&trace, early.last_seq);
         trace.has_bet_or_close = true;
     } else {
-        trace.first_seq = trace.first_seq != 0 ? trace.first_seq : e->seq;
-        trace.last_seq = e->seq;
+        add_seq(&trace, e->seq);
     }
     store_le64(value, trace.first_seq);
     store_le64(value + sizeof(uint64_t), trace.last_seq);
@@ -68,6 +83,16 @@ static bool is_providers_entry(const struct record *e)
             e->type == COMMAND_ROLLBACK || e->type == COMMAND_ROUND_CLOSE);
 }
 
+/* A win may name a bet of another round, whose play it then joins. */
+static struct slice find_round_of_bet(const struct state *s, const struct record *e)
+{
+    struct entry_ref bet;
+    struct id_space ids;
+
+    TRY(state_id_space, s, e->principal, e->player, &ids);
+    return TRY(settlement_find_bet, s, ids, e, &bet) ? bet.record.round : e->round;
+}
+
 void bulk_trace_resent(struct state *s, uint64_t after_seq)
 {
     struct record e;
@@ -76,6 +101,7 @@ void bulk_trace_resent(struct state *s, uint64_t after_seq)
         TRY(state_record, s, seq, &e);
         if (is_providers_entry(&e)) {
             add_to_trace(s, &e, "round", e.round);
+            add_to_trace(s, &e, "round", find_round_of_bet(s, &e));
             add_to_trace(s, &e, "id", e.type == COMMAND_ROLLBACK ? e.original : e.bet);
         }
     }
@@ -95,7 +121,8 @@ static bool has_seq(const struct request_seqs *list, uint64_t seq)
 
 static bool is_of_other_request(const struct request_entries *request, uint64_t seq)
 {
-    return seq != 0 && !has_seq(&request->wins, seq) && !has_seq(&request->adjustments, seq);
+    return seq != 0 && !has_seq(&request->wins, seq) && !has_seq(&request->adjustments, seq) &&
+           !has_seq(&request->voided, seq);
 }
 
 /* Whether the win is the result of a bet in its own round. A later bet then begins another play,
@@ -113,13 +140,11 @@ bool bulk_play_was_resent(const struct state *s, const struct entry_ref *win)
 {
     const struct record *r = &win->record;
     struct request_entries request;
-    struct entry_ref bet;
 
-    if (!state_is_reopening(s) && r->seq > s->reopening.opened_seq) {
+    if (!state_precedes_opening(s, r->seq)) {
         return false;
     }
-    const struct slice round_of_bet =
-        TRY(settlement_find_bet, s, win->ids, r, &bet) ? bet.record.round : r->round;
+    const struct slice round_of_bet = find_round_of_bet(s, r);
     const struct bulk_key keys[] = {trace_key(r, "round", r->round),
                                     trace_key(r, "round", round_of_bet), trace_key(r, "id", r->bet),
                                     trace_key(r, "id", r->id)};

@@ -37,6 +37,7 @@ const FORMS = {
 const SEQUELS = {
   nothing: () => [],
   win: (p, link) => [win(`${p}-later`, '5', link)],
+  'win of the bet in a new round': (p) => [win(`${p}-later`, '5', { bet: `${p}-bet`, round: `${p}-3` })],
   loss: (p, link) => [win(`${p}-later`, '0', link)],
   adjustment: (p, { round }) => [together(`${p}-second`, { round }, [{ type: 'adjust', id: `${p}-later`, amount: '-6' }])],
   bet: (p, { round }) => [{ type: 'bet', id: `${p}-later`, amount: '3', round }],
@@ -115,6 +116,23 @@ for (let seed = FIRST; seed <= LAST; seed++) {
     }
   });
 }
+
+test('the void of an adjustment does not make it a later entry of its own play', async () => {
+  const player = 'adjusted';
+  await cluster.ok('platform', 'POST', '/v1/players', { id: player });
+  await cluster.ok('platform', 'POST', '/v1/deposits', { id: player, player, currency: 'EUR', amount: '100', gateway: 'bank' });
+  const backup = cluster.path('adjusted.backup');
+  await cluster.ctlOk('backup', backup);
+  await restoreInto(cluster, backup, ['--closed']);
+  await cluster.ok('operator', 'POST', '/v1/cluster/open', { resend: true });
+  const credits = [{ type: 'adjust', id: 'extra', amount: '3' }, win('main', '400')];
+  assert.ok(await send({ ...together('spin', { round: 'r' }, [{ type: 'bet', id: 'stake', amount: '1' }, ...credits]), player }));
+  await cluster.open();
+  for (const credit of credits) {
+    const { applied, causes } = await complete(cluster, 'platform', jobOf(credit.id, [{ ...credit, player }]));
+    assert.deepEqual([applied, causes], [1, {}], credit.id);
+  }
+});
 
 test('the seeds have reached every case, and the books are right', async () => {
   if (LAST - FIRST >= 3) assert.deepEqual([...Object.keys(FORMS), ...Object.keys(SEQUELS)].filter((each) => !reached.has(each)), []);

@@ -120,11 +120,15 @@ test('a repeated job skips the plays whose decisions may be lost, and a clerk ca
   await send([...wrong, ...later]);
   const resumed = await clerk('resume', 'broken', '--output', 'broken.csv');
   assert.equal(resumed.code, 1);
-  assert.match(resumed.stdout, /took-provider .*skipped .*resent/);
+  assert.match(resumed.stdout, /^took-provider .* skipped +resent\b/m);
+  assert.match(resumed.stdout, /^causes +resent 3$/m);
+  assert.doesNotMatch(resumed.stdout, /[[{]/);
   for (const version of versions) assert.equal((await fundsOf(home, `took-${version}`)).available, kept.provider);
 
   home.write('rest.csv', readFileSync(home.path('broken.csv'), 'utf8').replace(/^took-provider,.*\r\n/m, ''));
-  assert.equal((await clerk('void', 'broken-again', '--provider', 'demo', '--file', 'rest.csv', '--include', 'resent')).code, 0);
+  const again = await clerk('void', 'broken-again', '--provider', 'demo', '--file', 'rest.csv', '--include', 'resent', '--include', 'by_hand');
+  assert.equal(again.code, 0);
+  for (const { stdout } of [again, await clerk('stop', 'broken-again')]) assert.match(stdout, /^include +by_hand, resent$/m);
   await complete(home, 'platform', { id: 'later', operation: 'void', include: ['resent'], ...fileOf([winOf('casino', 'later', '5')]) });
 
   const { code, stderr } = await clerk('resume', 'provider');
@@ -134,4 +138,24 @@ test('a repeated job skips the plays whose decisions may be lost, and a clerk ca
   await home.ctlOk('cluster', 'open', '--timeout', '90s');
   await assertKept();
   await home.ctlOk('verify');
+});
+
+// Follows the same section.
+test('a held win that staff had paid by the provider’s version is released only on request', async () => {
+  const wins = [['held', '4000'], ['after', '5']].map(([id, amount]) => ({ id, player: 'honest', currency: 'EUR', amount, round: 'r' }));
+  const clerk = (...args) => home.ctl('--as', 'platform', 'bulk', ...args, '--provider', 'demo', '--reason', reason);
+  await site.addPlayer('honest', 's2', '100');
+  const backup = home.path('held.backup');
+  await s2.ctlOk('backup', backup, '--shard', 's2');
+  await restoreInto(s2, backup, ['--closed']);
+  await home.ctlOk('shard', 'repair', '--timeout', '90s');
+  await home.ctlOk('cluster', 'open', '--resend', '--shard', 's2', '--timeout', '90s');
+  for (const win of wins) await home.ok('provider', 'POST', '/v1/wins', win);
+
+  home.write('held.csv', csvOf(['player', 'id', 'currency', 'amount'], wins.slice(0, 1)));
+  assert.match((await clerk('release', 'held', '--file', 'held.csv', '--output', 'left.csv')).stdout, /^causes +resent 1$/m);
+  assert.equal((await fundsOf(home, 'honest')).held, 4000_00000n);
+  assert.equal((await clerk('release', 'held-again', '--file', 'left.csv', '--include', 'resent')).code, 0);
+  assert.deepEqual(await fundsOf(home, 'honest'), { available: 4105_00000n, held: 0n, bonus: 0n, debt: 0n });
+  await home.ctlOk('cluster', 'open', '--timeout', '90s');
 });

@@ -33,7 +33,7 @@ export const NOTICES = {
   by_hand: { name: 'Corrected by hand', text: 'Since the win, a correction has moved the player’s money the same way.' },
   stopped: { name: 'Stopped game', text: 'The provider or the game has a stop.' },
   voided_win: { name: 'Voided win', text: 'This version pays a win again that staff have voided.' },
-  resent: { name: 'Resent play', text: 'The provider has resent more of this play after a restore, which may have lost its decision. Include it unless staff had taken the provider’s version.' },
+  resent: { name: 'Resent play', text: 'The provider has resent more of this play after a restore, which may have lost its decision. Void the win unless staff had chosen to pay it. Release it only after the lost voids have been repeated.' },
   since: { name: 'Booked since', text: 'An equal entry or a correction came after the job was requested. Such a row is always left out.' },
   same_rows: { name: 'Same rows', text: 'An earlier job has the same rows. Including them books them a second time.' },
   exception: { name: 'Open exception', text: 'A row may be for its player’s open exception, which a job leaves open.' },

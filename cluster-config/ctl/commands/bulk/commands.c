@@ -3,6 +3,7 @@
 #include <sodium.h>
 #include <unistd.h>
 
+#include "cluster-config/ctl/cli/bulk_summary.h"
 #include "cluster-config/ctl/cli/notices.h"
 #include "cluster-config/ctl/client/pager.h"
 #include "cluster-config/ctl/commands/bulk/run.h"
@@ -233,12 +234,17 @@ static int resume(struct ctl *ctl, char **args, int)
 
 static int stop(struct ctl *ctl, char **args, int)
 {
+    struct ctl_reply reply = {0};
     char path[CTL_PATH_MAX];
 
-    return ctl_bulk_path(path, args[0], "/stop")
-               ? ctl_send_and_show(ctl, "POST", path,
-                                   json_pack("{ss*}", "reason", ctl_option(ctl, "reason")))
-               : CTL_USAGE;
+    if (!ctl_bulk_path(path, args[0], "/stop")) {
+        return CTL_USAGE;
+    }
+    const int rc = ctl_send(ctl, "POST", path,
+                            json_pack("{ss*}", "reason", ctl_option(ctl, "reason")), &reply);
+
+    ctl_print_bulk_summary(ctl, reply.body);
+    return ctl_finish(ctl, rc, &reply);
 }
 
 static int show(struct ctl *ctl, char **args, int)
